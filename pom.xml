@@ -68,7 +68,7 @@
     <!-- Profiles that are run with -q set this to initialize, which prints each module's name. -->
     <progress.phase>none</progress.phase>
     <unit.forks>1</unit.forks>
-    <!-- How long the coordinators are unreachable in ComingBackIT. -->
+    <!-- How long the coordinators are unreachable in RestartWithMigrationIT. -->
     <away.millis>2000</away.millis>
     <history.transactions>1000</history.transactions>
     <!-- So that -Dtest= and -Dit.test= may name a test of one module only. -->
@@ -691,7 +691,7 @@
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.threads>2</simulation.threads>
         <fuzz.inputs>1000000</fuzz.inputs>
-        <it.test>ProbeIT,ComingBackIT</it.test>
+        <it.test>ProbeIT,RestartWithMigrationIT</it.test>
         <tags.excluded></tags.excluded>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
@@ -735,7 +735,7 @@
         <skip.unit.tests>true</skip.unit.tests>
         <spotless.check.skip>true</spotless.check.skip>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,RowsIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
+        <it.test>CrashMatrixIT,FaultMatrixIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
         <it.excluded></it.excluded>
       </properties>
     </profile>

@@ -124,7 +124,7 @@
                     <argument>-Dchaos.times=${chaos.times}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
-                    <argument>dev.concordat.verification.chaos.campaign.Chaos</argument>
+                    <argument>dev.concordat.verification.chaos.run.Chaos</argument>
                   </arguments>
                 </configuration>
               </execution>

@@ -25,9 +25,9 @@ final class ConfigLocations {
     }
 
     private static String withHints(Matcher extensions) {
-        return extensions.replaceAll(found -> {
-            String lower = found.group().toLowerCase(Locale.ROOT);
-            return lower.equals(found.group()) ? lower : found.group() + "[" + lower + "]";
+        return extensions.replaceAll(match -> {
+            String lower = match.group().toLowerCase(Locale.ROOT);
+            return lower.equals(match.group()) ? lower : match.group() + "[" + lower + "]";
         });
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator;
 
 import dev.concordat.coordinator.cli.Shell;
-import dev.concordat.coordinator.log.LastResort;
+import dev.concordat.coordinator.log.FatalErrorHandler;
 import dev.concordat.coordinator.log.ProcessHalt;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.deadline",
             "dev.concordat.coordinator.deadlock",
             "dev.concordat.coordinator.dispatch",
-            "dev.concordat.coordinator.handbook",
+            "dev.concordat.coordinator.docs",
             "dev.concordat.coordinator.history",
             "dev.concordat.coordinator.observability",
             "dev.concordat.coordinator.rest",
@@ -30,40 +30,40 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
         exclude = ValidationAutoConfiguration.class)
 public class CoordinatorApplication {
 
-    private static final int COULD_NOT_START = 1;
-    private static final Set<String> INFORMATIONAL = Set.of("--help", "-h", "--version", "-version", "-V");
+    private static final int EXIT_START_FAILED = 1;
+    private static final Set<String> INFO_OPTIONS = Set.of("--help", "-h", "--version", "-version", "-V");
 
     /**
      * Runs a node or a command. A node exits with 0 or 143 after a graceful shutdown, 1 if it could not start, and 2 if
      * its log cannot be trusted (contract.md 5). See {@link Shell} for the exit codes of commands.
      */
     public static void main(String[] arguments) {
-        UnsafeWarning.given();
+        UnsafeWarning.suppress();
         if (isCommand(arguments)) {
             System.exit(Shell.run(Arrays.asList(arguments), System.getenv(), System.out, System.err));
         }
         Arrays.stream(arguments)
-                .filter(INFORMATIONAL::contains)
+                .filter(INFO_OPTIONS::contains)
                 .findFirst()
                 .ifPresent(option -> System.exit(Shell.run(List.of(option), System.getenv(), System.out, System.err)));
-        List<String> stray = strayWords(arguments);
-        if (!stray.isEmpty()) {
-            System.err.println(refusal(stray));
-            System.exit(COULD_NOT_START);
+        List<String> nonOptions = nonOptionArguments(arguments);
+        if (!nonOptions.isEmpty()) {
+            System.err.println(errorMessage(nonOptions));
+            System.exit(EXIT_START_FAILED);
         }
         // Spring Boot's background preinitializer would create objects that are not needed.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
-        haveTwoCarriers();
+        ensureTwoCarrierThreads();
         EscapedKeyValues.install();
         ProcessHalt halt = new ProcessHalt();
-        Thread.setDefaultUncaughtExceptionHandler(new LastResort(halt));
+        Thread.setDefaultUncaughtExceptionHandler(new FatalErrorHandler(halt));
         try {
             SpringApplication application = new SpringApplication(CoordinatorApplication.class);
             application.addInitializers(context -> context.getBeanFactory().registerSingleton("halt", halt));
             application.run(ConfigLocations.withHints(arguments));
         } catch (RuntimeException reported) {
             // Already reported on stderr. Exit, so that the threads of an opened log do not keep the process alive.
-            System.exit(COULD_NOT_START);
+            System.exit(EXIT_START_FAILED);
         }
     }
 
@@ -72,7 +72,7 @@ public class CoordinatorApplication {
      * carrier a call that traverses the whole state, as for a snapshot, would block every commit until it ends. Must be
      * called before the first virtual thread is created.
      */
-    private static void haveTwoCarriers() {
+    private static void ensureTwoCarrierThreads() {
         if (Runtime.getRuntime().availableProcessors() == 1) {
             System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "2");
         }
@@ -83,26 +83,26 @@ public class CoordinatorApplication {
      */
     static boolean isCommand(String... arguments) {
         return arguments.length > 0
-                && (INFORMATIONAL.contains(arguments[0]) || (!arguments[0].isEmpty() && !arguments[0].startsWith("-")));
+                && (INFO_OPTIONS.contains(arguments[0]) || (!arguments[0].isEmpty() && !arguments[0].startsWith("-")));
     }
 
     /**
      * Returns the arguments that are not options. A node accepts only options: a command that is misspelled or follows
      * an option must not start one.
      */
-    static List<String> strayWords(String... arguments) {
+    static List<String> nonOptionArguments(String... arguments) {
         return Arrays.stream(arguments)
-                .filter(word -> !word.isEmpty() && !word.startsWith("--"))
+                .filter(argument -> !argument.isEmpty() && !argument.startsWith("--"))
                 .toList();
     }
 
     /**
      * Builds a one-paragraph error message. It quotes only the first stray argument, and only if that is a plain word.
      */
-    static String refusal(List<String> stray) {
-        String first = stray.getFirst();
-        String word = first.matches("[A-Za-z0-9-]{1,32}") ? "'" + first + "' is" : "One of its arguments is";
-        return "Concordat could not start. " + word + " no option, which begins with --. Write options as"
+    static String errorMessage(List<String> nonOptions) {
+        String first = nonOptions.getFirst();
+        String subject = first.matches("[A-Za-z0-9-]{1,32}") ? "'" + first + "' is" : "One of its arguments is";
+        return "Concordat could not start. " + subject + " no option, which begins with --. Write options as"
                 + " --NAME=VALUE; a command, such as status or help, must be the first argument.";
     }
 }

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  */
 final class OlderJava {
 
-    static final int NEEDED = 25;
+    static final int REQUIRED_VERSION = 25;
 
     private OlderJava() {}
 
     /** Returns the directories where operating systems and tools install JDKs. */
-    static List<Path> places(Path home) {
+    static List<Path> jdkDirectories(Path home) {
         return List.of(
                 Path.of("/usr/lib/jvm"),
                 Path.of("/Library/Java/JavaVirtualMachines"),
@@ -29,21 +29,21 @@ final class OlderJava {
     }
 
     /** Builds a one-paragraph message, with a command that selects a suitable JDK if one is installed. */
-    static String complaint(int here, List<Path> places) {
-        return "Concordat needs Java " + NEEDED + " or newer, and this is Java " + here + ". "
-                + places.stream()
-                        .flatMap(OlderJava::javasIn)
-                        .min(Comparator.comparingInt(OlderJava::feature).thenComparing(Comparator.naturalOrder()))
-                        .map(found -> "There is one on this machine. Use it in this terminal by:\n\n  export PATH="
-                                + found + "/bin:$PATH\n")
+    static String errorMessage(int currentVersion, List<Path> jdkDirectories) {
+        return "Concordat needs Java " + REQUIRED_VERSION + " or newer, and this is Java " + currentVersion + ". "
+                + jdkDirectories.stream()
+                        .flatMap(OlderJava::suitableJdksIn)
+                        .min(Comparator.comparingInt(OlderJava::featureVersion).thenComparing(Comparator.naturalOrder()))
+                        .map(jdk -> "There is one on this machine. Use it in this terminal by:\n\n  export PATH="
+                                + jdk + "/bin:$PATH\n")
                         .orElse("Install one, for example from https://adoptium.net.");
     }
 
-    private static Stream<Path> javasIn(Path place) {
-        try (Stream<Path> entries = Files.list(place)) {
+    private static Stream<Path> suitableJdksIn(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries
                     .flatMap(entry -> Stream.of(entry, entry.resolve("Contents/Home")))
-                    .filter(java -> feature(java) >= NEEDED && Files.isExecutable(java.resolve("bin/java")))
+                    .filter(java -> featureVersion(java) >= REQUIRED_VERSION && Files.isExecutable(java.resolve("bin/java")))
                     .toList()
                     .stream();
         } catch (IOException absent) {
@@ -52,7 +52,7 @@ final class OlderJava {
     }
 
     /** Returns the feature version of the JDK in the directory, or 0 if there is none. */
-    private static int feature(Path java) {
+    private static int featureVersion(Path java) {
         Properties release = new Properties();
         try (Reader reader = Files.newBufferedReader(java.resolve("release"))) {
             release.load(reader);
@@ -60,7 +60,7 @@ final class OlderJava {
                     .map(version ->
                             Runtime.Version.parse(version.replace("\"", "")).feature())
                     .orElse(0);
-        } catch (IOException | IllegalArgumentException none) {
+        } catch (IOException | IllegalArgumentException e) {
             return 0;
         }
     }

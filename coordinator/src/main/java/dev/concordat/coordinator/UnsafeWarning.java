@@ -15,12 +15,12 @@ final class UnsafeWarning {
     private UnsafeWarning() {}
 
     /** Marks the warning as already printed. A JVM that stores the flag elsewhere just prints the warning. */
-    static void given() {
+    static void suppress() {
         try {
             Field warned = Class.forName("sun.misc.Unsafe").getDeclaredField("memoryAccessWarned");
             warned.setAccessible(true);
             warned.setBoolean(null, true);
-        } catch (ReflectiveOperationException | RuntimeException elsewhere) {
+        } catch (ReflectiveOperationException | RuntimeException ignored) {
             // Harmless: the warning is printed.
         }
     }

@@ -40,7 +40,7 @@ class ArchitectureTest {
     private static final String LOG = BASE + ".log..";
     private static final String RAFT = BASE + ".log.raft..";
     private static final String AUDIT = BASE + ".cli.audit..";
-    private static final String JUDGEMENT = BASE + ".cli.audit.judgement..";
+    private static final String AUDIT_RULES = BASE + ".cli.audit.rules..";
     private static final String CLI = BASE + ".cli";
     private static final String CLIENT = BASE + ".cli.client..";
     private static final String WIRE = BASE + ".log.wire..";
@@ -49,14 +49,14 @@ class ArchitectureTest {
      * Every package of the node, from the top of architecture.md to its bottom, with the packages that may depend on
      * it.
      */
-    private static final Map<String, List<String>> KNOWN_BY = Map.ofEntries(
+    private static final Map<String, List<String>> ALLOWED_DEPENDENTS = Map.ofEntries(
             Map.entry("config", List.of()),
             Map.entry("rest", List.of("config", "history")),
             Map.entry("cluster", List.of("config")),
             Map.entry("history", List.of("config")),
             Map.entry("console", List.of("config")),
-            Map.entry("handbook", List.of()),
-            Map.entry("web", List.of("deadlock", "rest", "cluster", "history", "console", "handbook", "config")),
+            Map.entry("docs", List.of()),
+            Map.entry("web", List.of("deadlock", "rest", "cluster", "history", "console", "docs", "config")),
             Map.entry("observability", List.of("deadlock", "config")),
             Map.entry("dispatch", List.of("config")),
             Map.entry("deadline", List.of("config")),
@@ -125,15 +125,15 @@ class ArchitectureTest {
             Map.entry("cli.client", List.of("cli.audit", "cli", "cli.aot")));
 
     @ArchTest
-    static final ArchRule LAYER_DEPENDENCIES = arrows();
+    static final ArchRule LAYER_DEPENDENCIES = layerRule();
 
-    private static ArchRule arrows() {
+    private static ArchRule layerRule() {
         Architectures.LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
-        for (String layer : new TreeSet<>(KNOWN_BY.keySet())) {
+        for (String layer : new TreeSet<>(ALLOWED_DEPENDENTS.keySet())) {
             layers = layers.layer(layer).definedBy(packagesOf(layer));
         }
-        for (String layer : new TreeSet<>(KNOWN_BY.keySet())) {
-            String[] above = KNOWN_BY.getOrDefault(layer, List.of()).toArray(String[]::new);
+        for (String layer : new TreeSet<>(ALLOWED_DEPENDENTS.keySet())) {
+            String[] above = ALLOWED_DEPENDENTS.getOrDefault(layer, List.of()).toArray(String[]::new);
             layers = above.length == 0
                     ? layers.whereLayer(layer).mayNotBeAccessedByAnyLayer()
                     : layers.whereLayer(layer).mayOnlyBeAccessedByLayers(above);
@@ -154,7 +154,7 @@ class ArchitectureTest {
     static final ArchRule EVERY_PACKAGE_IS_IN_A_LAYER = classes()
             .should()
             .resideInAnyPackage(Stream.concat(
-                            Stream.of(BASE), KNOWN_BY.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
+                            Stream.of(BASE), ALLOWED_DEPENDENTS.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
                     .toArray(String[]::new))
             .because("no rule would check an unlisted package");
 
@@ -278,12 +278,12 @@ class ArchitectureTest {
             .because("the audit must be independent of the node that it checks");
 
     @ArchTest
-    static final ArchRule JUDGEMENT_IS_PURE = classes()
+    static final ArchRule AUDIT_RULES_ARE_PURE = classes()
             .that()
-            .resideInAPackage(JUDGEMENT)
+            .resideInAPackage(AUDIT_RULES)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    JUDGEMENT,
+                    AUDIT_RULES,
                     "dev.concordat.protocol..",
                     "java.lang..",
                     "java.time..",
@@ -294,9 +294,9 @@ class ArchitectureTest {
             .because("every rule must be testable without a database");
 
     @ArchTest
-    static final ArchRule JUDGEMENT_HAS_NO_CLOCK = noClasses()
+    static final ArchRule AUDIT_RULES_HAVE_NO_CLOCK = noClasses()
             .that()
-            .resideInAPackage(JUDGEMENT)
+            .resideInAPackage(AUDIT_RULES)
             .should()
             .accessTargetWhere(unorderedOrClockedCall())
             .because("the same evidence must always give the same findings");

@@ -10,9 +10,9 @@ class CoordinatorApplicationTest {
 
     @Test
     void nodeAcceptsOnlyOptions() {
-        assertThat(CoordinatorApplication.strayWords("--server.port=8700", "--debug", ""))
+        assertThat(CoordinatorApplication.nonOptionArguments("--server.port=8700", "--debug", ""))
                 .isEmpty();
-        assertThat(CoordinatorApplication.strayWords()).isEmpty();
+        assertThat(CoordinatorApplication.nonOptionArguments()).isEmpty();
     }
 
     @Test
@@ -25,18 +25,18 @@ class CoordinatorApplicationTest {
 
     @Test
     void misspeltCommandOrCommandAfterAnOptionStartsNoNode() {
-        assertThat(CoordinatorApplication.strayWords("audits")).containsExactly("audits");
-        assertThat(CoordinatorApplication.strayWords("--json", "audit")).containsExactly("audit");
-        assertThat(CoordinatorApplication.strayWords("-Dserver.port=8700")).hasSize(1);
+        assertThat(CoordinatorApplication.nonOptionArguments("audits")).containsExactly("audits");
+        assertThat(CoordinatorApplication.nonOptionArguments("--json", "audit")).containsExactly("audit");
+        assertThat(CoordinatorApplication.nonOptionArguments("-Dserver.port=8700")).hasSize(1);
     }
 
     @Test
     void errorIsOneParagraphThatNamesTheCommand() {
-        assertThat(CoordinatorApplication.refusal(List.of("audits")).lines())
+        assertThat(CoordinatorApplication.errorMessage(List.of("audits")).lines())
                 .singleElement()
                 .asString()
                 .startsWith("Concordat could not start. 'audits' is no option")
                 .contains("a command, such as status or help, must be the first argument");
-        assertThat(CoordinatorApplication.refusal(List.of("password=hunter2"))).doesNotContain("hunter2");
+        assertThat(CoordinatorApplication.errorMessage(List.of("password=hunter2"))).doesNotContain("hunter2");
     }
 }

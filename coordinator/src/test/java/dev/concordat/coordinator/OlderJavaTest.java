@@ -28,13 +28,13 @@ class OlderJavaTest {
         java("b-26", "26");
         java("c.jdk/Contents/Home", "25.0.3");
 
-        assertThat(OlderJava.complaint(17, List.of(place.resolve("absent"), place)))
+        assertThat(OlderJava.errorMessage(17, List.of(place.resolve("absent"), place)))
                 .contains("this is Java 17")
                 .contains("export PATH=" + place + "/c.jdk/Contents/Home/bin:$PATH");
     }
 
     @Test
     void explainsWhereToGetJavaIfNoNewerOneIsInstalled() {
-        assertThat(OlderJava.complaint(21, List.of(place))).contains("this is Java 21", "adoptium");
+        assertThat(OlderJava.errorMessage(21, List.of(place))).contains("this is Java 21", "adoptium");
     }
 }

@@ -46,7 +46,7 @@ class UnsafeWarningTest {
 
         public static void main(String[] arguments) throws ReflectiveOperationException {
             if (arguments[0].equals("quiet")) {
-                UnsafeWarning.given();
+                UnsafeWarning.suppress();
             }
             Class<?> unsafe = Class.forName("sun.misc.Unsafe");
             var instance = unsafe.getDeclaredField("theUnsafe");

@@ -60,8 +60,8 @@ class ConversationIT {
                 "concordat.participant.max-held=2",
                 "concordat.recovery.grace=200ms",
                 "concordat.recovery.interval=100ms");
-        await().until(() -> !lives().isEmpty());
-        instance = lives().get(0);
+        await().until(() -> !incarnations().isEmpty());
+        instance = incarnations().get(0);
         held = "\"1\";participant=\"bank\";instance=\"" + instance + "\"";
     }
 
@@ -69,7 +69,7 @@ class ConversationIT {
      * Returns the per-process names that the instance registers alongside its configured name. They distinguish it from
      * another process with the same configured name.
      */
-    private List<String> lives() {
+    private List<String> incarnations() {
         return coordinator.requests().stream()
                 .map(StubCoordinator.Request::path)
                 .filter(path -> path.contains("/instances/i-7."))
@@ -84,13 +84,13 @@ class ConversationIT {
     }
 
     @BeforeEach
-    void another() {
+    void setUp() {
         bank.clear();
         coordinator.reset();
-        anotherTransaction();
+        newTransaction();
     }
 
-    private void anotherTransaction() {
+    private void newTransaction() {
         byte[] random = new byte[10];
         random[9] = (byte) ++transactions;
         transaction = TransactionId.of(System.currentTimeMillis(), random).value();
@@ -141,12 +141,12 @@ class ConversationIT {
         call("/write/a", "1");
         call("/write/b", "2");
         order("prepare");
-        List<String> heard = bank.bean(CommitListener.class).heard();
+        List<String> received = bank.bean(CommitListener.class).received();
 
-        assertThat(heard).isEmpty();
+        assertThat(received).isEmpty();
         order("commit");
 
-        await().untilAsserted(() -> assertThat(heard).hasSize(2));
+        await().untilAsserted(() -> assertThat(received).hasSize(2));
     }
 
     @Test
@@ -281,10 +281,10 @@ class ConversationIT {
     void limitsTheNumberOfHeldTransactions() throws Exception {
         String first = transaction;
         call("/write/a", "1");
-        anotherTransaction();
+        newTransaction();
         String second = transaction;
         call("/write/b", "1");
-        anotherTransaction();
+        newTransaction();
 
         HttpResponse<String> third = call("/write/c", "1");
 
@@ -296,7 +296,7 @@ class ConversationIT {
             transaction = one;
             order("abort");
         }
-        anotherTransaction();
+        newTransaction();
         assertThat(call("/write/c", "1").statusCode()).isEqualTo(200);
         order("abort");
     }
@@ -304,8 +304,8 @@ class ConversationIT {
     @Test
     void inquiryEndsAHeldBranchThatMissedTheDecision() throws Exception {
         call("/write/a", "1");
-        coordinator.behave(request -> request.path().endsWith("/v1/outcomes")
-                ? new StubCoordinator.Answer(
+        coordinator.respondWith(request -> request.path().endsWith("/v1/outcomes")
+                ? new StubCoordinator.Response(
                         200,
                         "{\"outcomes\":[{\"transaction\":\"" + transaction
                                 + "\",\"branch\":\"1\",\"outcome\":\"abort\"}]}")
@@ -354,7 +354,7 @@ class ConversationIT {
     void refusesAVoteRequestMeantForAnotherInstance() throws Exception {
         call("/write/a", "1");
 
-        String answer = http.send(
+        String response = http.send(
                         HttpRequest.newBuilder(URI.create(bank.url("/concordat/prepare")))
                                 .header("Content-Type", "application/json")
                                 .POST(BodyPublishers.ofString(
@@ -364,7 +364,7 @@ class ConversationIT {
                         BodyHandlers.ofString())
                 .body();
 
-        assertThat(answer).contains("\"result\":\"refused\"");
+        assertThat(response).contains("\"result\":\"refused\"");
         assertThat(sessions()).isEmpty();
     }
 
@@ -377,9 +377,9 @@ class ConversationIT {
                 "concordat.participant.instance=i-9",
                 "concordat.participant.prepare=on-request",
                 "concordat.participant.drain=300ms");
-        HttpResponse<String> byItsOwnWish =
+        HttpResponse<String> optedIn =
                 http.send(request(other.url("/write/a"), "1", TIME, false), BodyHandlers.ofString());
-        assertThat(branches(byItsOwnWish)).contains("instance=\"i-9.").doesNotContain("vote");
+        assertThat(branches(optedIn)).contains("instance=\"i-9.").doesNotContain("vote");
         assertThat(sessions()).hasSize(1);
 
         other.close();
@@ -418,8 +418,8 @@ class ConversationIT {
 
     @Test
     void olderCoordinatorsAreReportedAsNeedingAnUpgrade() {
-        coordinator.behave(request -> request.body().contains("instance")
-                ? new StubCoordinator.Answer(
+        coordinator.respondWith(request -> request.body().contains("instance")
+                ? new StubCoordinator.Response(
                         400,
                         "application/problem+json",
                         "{\"type\":\"urn:concordat:problem:invalid-request\",\"status\":400,"
@@ -455,13 +455,13 @@ class ConversationIT {
         }
 
         @AfterAll
-        void stopIt() {
+        void stopOther() {
             other.close();
         }
 
         @Test
         void laterCallIsForwardedToTheHoldingInstance() throws Exception {
-            coordinator.behave(request -> participants(request, instance, bank.url("/concordat")));
+            coordinator.respondWith(request -> participants(request, instance, bank.url("/concordat")));
             call("/write/a", "1");
 
             HttpResponse<String> written = at(other, "/write/b", "2");
@@ -492,21 +492,21 @@ class ConversationIT {
 
         @Test
         void callbacksReceiveOutcomesDeliveredToAnotherInstance() throws Exception {
-            List<String> heard = bank.bean(CommitListener.class).heard();
+            List<String> received = bank.bean(CommitListener.class).received();
             http.send(request(bank.url("/write/aborted"), "1", TIME, false), BodyHandlers.ofString());
             orderAt(other, "abort", "1");
-            anotherTransaction();
+            newTransaction();
             http.send(request(bank.url("/write/early"), "1", TIME, false), BodyHandlers.ofString());
             orderAt(other, "commit", "1");
-            anotherTransaction();
+            newTransaction();
             call("/write/held", "1");
             order("prepare");
-            assertThat(heard).doesNotContain("held");
+            assertThat(received).doesNotContain("held");
 
             orderAt(other, "commit", "1");
 
-            await().atMost(TIME).untilAsserted(() -> assertThat(heard).containsExactlyInAnyOrder("early", "held"));
-            assertThat(other.bean(CommitListener.class).heard()).isEmpty();
+            await().atMost(TIME).untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder("early", "held"));
+            assertThat(other.bean(CommitListener.class).received()).isEmpty();
         }
 
         @Test
@@ -528,7 +528,7 @@ class ConversationIT {
         @Test
         @Order(1)
         void unreachableHolderIsReported() throws Exception {
-            coordinator.behave(request -> participants(request, instance, ClosedPort.URL + "/concordat"));
+            coordinator.respondWith(request -> participants(request, instance, ClosedPort.URL + "/concordat"));
             call("/write/a", "1");
 
             HttpResponse<String> refused = at(other, "/write/b", "2");
@@ -564,9 +564,9 @@ class ConversationIT {
             return http.send(request(instance.url(path), branch, TIME, true), BodyHandlers.ofString());
         }
 
-        private StubCoordinator.Answer participants(StubCoordinator.Request request, String name, String url) {
+        private StubCoordinator.Response participants(StubCoordinator.Request request, String name, String url) {
             return request.path().equals("/v1/participants")
-                    ? new StubCoordinator.Answer(
+                    ? new StubCoordinator.Response(
                             200,
                             "{\"participants\":[{\"participant\":\"bank\",\"instances\":[{\"instance\":\"" + name
                                     + "\",\"url\":\"" + url + "\",\"up\":true}]}]}")
@@ -622,9 +622,9 @@ class ConversationIT {
         return orderAt(bank, order, branch);
     }
 
-    private String orderAt(RunningNotes where, String order, String branch) throws IOException, InterruptedException {
+    private String orderAt(RunningNotes target, String order, String branch) throws IOException, InterruptedException {
         return http.send(
-                        HttpRequest.newBuilder(URI.create(where.url("/concordat/" + order)))
+                        HttpRequest.newBuilder(URI.create(target.url("/concordat/" + order)))
                                 .header("Content-Type", "application/json")
                                 .POST(BodyPublishers.ofString(
                                         "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction

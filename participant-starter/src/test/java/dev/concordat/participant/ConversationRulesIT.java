@@ -48,7 +48,7 @@ class ConversationRulesIT {
     private String transaction = "";
 
     @Configuration
-    @Import({NotesApplication.class, Rules.class, Doors.class})
+    @Import({NotesApplication.class, Rules.class, Endpoints.class})
     static class Application {}
 
     /** Methods that set attributes of {@code @Transactional}. */
@@ -97,11 +97,11 @@ class ConversationRulesIT {
 
     /** Exposes those methods to other services. */
     @RestController
-    static class Doors {
+    static class Endpoints {
 
         private final Rules rules;
 
-        Doors(Rules rules) {
+        Endpoints(Rules rules) {
             this.rules = rules;
         }
 
@@ -135,10 +135,10 @@ class ConversationRulesIT {
     @BeforeEach
     void clear() {
         bank.clear();
-        another();
+        newTransaction();
     }
 
-    private void another() {
+    private void newTransaction() {
         byte[] random = new byte[10];
         random[9] = (byte) ++transactions;
         random[8] = 2;
@@ -185,7 +185,7 @@ class ConversationRulesIT {
         assertThat(call("/rules/serializable/-", "1").body()).isEqualTo("serializable");
         order(bank, "abort");
 
-        another();
+        newTransaction();
         call("/write/a", "1");
         assertThat(call("/rules/serializable/-", "2").body()).isEqualTo("read committed");
         order(bank, "abort");
@@ -207,7 +207,7 @@ class ConversationRulesIT {
 
         assertThatThrownBy(() -> bank.bean(Journeys.class).inConversation(() -> {
                     bank.bean(Notes.class).write("a");
-                    Runnable takenBack = () -> local.executeWithoutResult(status -> {
+                    Runnable rolledBack = () -> local.executeWithoutResult(status -> {
                         bank.bean(Notes.class).write("c");
                         bank.bean(RestClient.class)
                                 .post()
@@ -217,7 +217,7 @@ class ConversationRulesIT {
                         status.setRollbackOnly();
                     });
                     GlobalTransactionContext.toleratingRollback(() -> {
-                        takenBack.run();
+                        rolledBack.run();
                         return "";
                     });
                 }))
@@ -232,7 +232,7 @@ class ConversationRulesIT {
         http.send(request(leaving.url("/write/a"), "1"), BodyHandlers.ofString());
 
         CompletableFuture<Void> stop = CompletableFuture.runAsync(leaving::close);
-        anotherTransactionIsRefusedBy(leaving);
+        assertRejectsNewTransaction(leaving);
         String vote = order(leaving, "prepare");
         stop.join();
 
@@ -242,13 +242,13 @@ class ConversationRulesIT {
     }
 
     /** Waits until the instance rejects a new transaction, which shows that it is shutting down. */
-    private void anotherTransactionIsRefusedBy(RunningNotes leaving) {
+    private void assertRejectsNewTransaction(RunningNotes leaving) {
         String ours = transaction;
         await().atMost(Duration.ofSeconds(10)).until(() -> {
-            another();
-            HttpResponse<String> answer = http.send(request(leaving.url("/write/late"), "1"), BodyHandlers.ofString());
+            newTransaction();
+            HttpResponse<String> response = http.send(request(leaving.url("/write/late"), "1"), BodyHandlers.ofString());
             order(leaving, "abort");
-            return answer.statusCode() == 503 && answer.body().contains("this instance is shutting down");
+            return response.statusCode() == 503 && response.body().contains("this instance is shutting down");
         });
         transaction = ours;
     }
@@ -266,9 +266,9 @@ class ConversationRulesIT {
                 .build();
     }
 
-    private String order(RunningNotes where, String order) throws IOException, InterruptedException {
+    private String order(RunningNotes target, String order) throws IOException, InterruptedException {
         return http.send(
-                        HttpRequest.newBuilder(URI.create(where.url("/concordat/" + order)))
+                        HttpRequest.newBuilder(URI.create(target.url("/concordat/" + order)))
                                 .header("Content-Type", "application/json")
                                 .POST(BodyPublishers.ofString(
                                         "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction

@@ -57,7 +57,7 @@ class DatabaseMaintenanceIT {
                 await().atMost(LIMIT).until(() -> coordinator.requests().stream()
                         .anyMatch(request -> request.body().contains(ID)));
                 assertThat(service.fence()).as("not reported as forgotten").hasSize(1);
-                coordinator.behave(DatabaseMaintenanceIT::forgetting);
+                coordinator.respondWith(DatabaseMaintenanceIT::forgetting);
                 await().atMost(LIMIT).until(() -> service.fence().isEmpty());
                 service.execute("insert into note values ('second')");
                 await().atMost(LIMIT).until(() -> notes(replica) == 2);
@@ -89,9 +89,9 @@ class DatabaseMaintenanceIT {
                         + " with (create_slot = false, copy_data = false)");
     }
 
-    private static StubCoordinator.Answer forgetting(StubCoordinator.Request request) {
+    private static StubCoordinator.Response forgetting(StubCoordinator.Request request) {
         return request.path().endsWith("/outcomes")
-                ? new StubCoordinator.Answer(
+                ? new StubCoordinator.Response(
                         200,
                         "{\"outcomes\":[{\"transaction\":\"" + ID
                                 + "\",\"branch\":\"1\",\"outcome\":\"abort\",\"forgottenBy\":\"concordat\"}]}")

@@ -125,8 +125,8 @@ class InitiatorIT {
 
     @Test
     void anAbortDecidedByTheCoordinatorIsThrownWithItsReason() {
-        coordinator.behave(request -> request.path().endsWith("/commit")
-                ? new StubCoordinator.Answer(
+        coordinator.respondWith(request -> request.path().endsWith("/commit")
+                ? new StubCoordinator.Response(
                         409, "{\"type\":\"urn:concordat:problem:transaction-aborted\",\"reason\":\"in-doubt-inquiry\"}")
                 : StubCoordinator.committing(request));
 
@@ -139,8 +139,8 @@ class InitiatorIT {
     @Test
     void lostResponseIsRetriedWithTheSameBody() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
-        coordinator.behave(request -> request.path().endsWith("/commit") && attempts.incrementAndGet() < 3
-                ? new StubCoordinator.Answer(0, "")
+        coordinator.respondWith(request -> request.path().endsWith("/commit") && attempts.incrementAndGet() < 3
+                ? new StubCoordinator.Response(0, "")
                 : StubCoordinator.committing(request));
 
         journeys.run(() -> notes.write("trip"));
@@ -152,7 +152,7 @@ class InitiatorIT {
 
     @Test
     void missingResponseThrowsUnknownOutcomeWithTheRemedy() {
-        coordinator.behave(request -> new StubCoordinator.Answer(0, ""));
+        coordinator.respondWith(request -> new StubCoordinator.Response(0, ""));
 
         assertThatThrownBy(() -> journeys.run(() -> notes.write("trip")))
                 .isInstanceOf(UnknownOutcomeException.class)
@@ -164,7 +164,7 @@ class InitiatorIT {
 
     private void assertAbortFollowsInTheBackground() {
         AtomicInteger aborts = new AtomicInteger();
-        coordinator.behave(request -> {
+        coordinator.respondWith(request -> {
             aborts.addAndGet(request.path().endsWith("/abort") ? 1 : 0);
             return StubCoordinator.committing(request);
         });
@@ -173,7 +173,7 @@ class InitiatorIT {
 
     @Test
     void abortsWhenEveryCommitAttemptIsRejected() {
-        coordinator.behave(request -> request.path().endsWith("/commit")
+        coordinator.respondWith(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.refusing(request)
                 : StubCoordinator.committing(request));
 
@@ -186,7 +186,7 @@ class InitiatorIT {
 
     @Test
     void proxyRejectionLeavesTheOutcomeUnknown() {
-        coordinator.behave(StubCoordinator::proxying);
+        coordinator.respondWith(StubCoordinator::proxying);
 
         assertThatThrownBy(() -> journeys.run(() -> notes.write("trip"))).isInstanceOf(UnknownOutcomeException.class);
         assertAbortFollowsInTheBackground();
@@ -207,7 +207,7 @@ class InitiatorIT {
 
     @Test
     void lostCallAbortsEvenIfItsExceptionIsCaught() {
-        stranger.behave(request -> new StubCoordinator.Answer(0, ""));
+        stranger.respondWith(request -> new StubCoordinator.Response(0, ""));
 
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.write("trip");
@@ -223,7 +223,7 @@ class InitiatorIT {
 
     @Test
     void lostCallsCanBeTolerated() {
-        stranger.behave(request -> new StubCoordinator.Answer(500, ""));
+        stranger.respondWith(request -> new StubCoordinator.Response(500, ""));
         GlobalTransactionTemplate template = travel.bean(GlobalTransactionTemplate.class);
 
         template.execute(

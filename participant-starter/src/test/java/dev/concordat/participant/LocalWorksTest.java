@@ -3,7 +3,7 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.LocalWork;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -19,8 +19,8 @@ class LocalWorksTest {
     void libraryMethodAtAnotherCallSiteIsNotARetry() {
         begin("org.springframework.data.jpa.repository.support.SimpleJpaRepository.save");
 
-        LocalWork debit = LocalWorks.current();
-        LocalWork audit = LocalWorks.current();
+        LocalWork debit = LocalWorkResolver.current();
+        LocalWork audit = LocalWorkResolver.current();
 
         assertThat(debit.definition()).isNotEqualTo(audit.definition()).contains("LocalWorksTest");
     }
@@ -31,7 +31,7 @@ class LocalWorksTest {
         LocalWork[] attempts = new LocalWork[2];
 
         for (int i = 0; i < attempts.length; i++) {
-            attempts[i] = LocalWorks.current();
+            attempts[i] = LocalWorkResolver.current();
         }
 
         assertThat(attempts[0].definition()).isEqualTo(attempts[1].definition());
@@ -41,7 +41,7 @@ class LocalWorksTest {
     void applicationMethodIsIdentifiedByItsName() {
         begin("com.example.Accounts.debit");
 
-        assertThat(LocalWorks.current().definition()).isEqualTo("com.example.Accounts.debit");
+        assertThat(LocalWorkResolver.current().definition()).isEqualTo("com.example.Accounts.debit");
     }
 
     private static void begin(String name) {

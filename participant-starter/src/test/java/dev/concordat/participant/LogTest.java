@@ -27,19 +27,19 @@ class LogTest {
     @Test
     void everyPlaceholderHasItsKey() throws IOException {
         List<String> messages = new ArrayList<>();
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (Path source : sources()) {
             Matcher call = CALL.matcher(Files.readString(source));
             while (call.find()) {
                 String message = message(call.group(1));
                 messages.add(message);
                 if (message.isEmpty() || KEYLESS.matcher(message).find()) {
-                    wrong.add(source.getFileName() + ": " + call.group());
+                    violations.add(source.getFileName() + ": " + call.group());
                 }
             }
         }
         assertThat(messages).hasSizeGreaterThan(50);
-        assertThat(wrong).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
     private static List<Path> sources() throws IOException {

@@ -217,14 +217,14 @@ class ParticipantIT {
     void callbacksAfterCommitWaitForTheOutcome() throws Exception {
         call("/write/a", "1");
         call("/write/b", "2");
-        List<String> heard = bank.bean(CommitListener.class).heard();
-        assertThat(heard).isEmpty();
+        List<String> received = bank.bean(CommitListener.class).received();
+        assertThat(received).isEmpty();
 
         order("commit", "1");
         order("abort", "2");
 
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(heard).containsExactly("a"));
+                .untilAsserted(() -> assertThat(received).containsExactly("a"));
     }
 
     @Test
@@ -242,7 +242,7 @@ class ParticipantIT {
 
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() ->
-                        assertThat(bank.bean(CommitListener.class).heard()).hasSize(6));
+                        assertThat(bank.bean(CommitListener.class).received()).hasSize(6));
     }
 
     @Test
@@ -251,7 +251,7 @@ class ParticipantIT {
 
         assertThat(response.headers().firstValue("Concordat-Branches")).isEmpty();
         assertThat(bank.notes()).containsExactly("plain");
-        assertThat(bank.bean(CommitListener.class).heard()).containsExactly("plain");
+        assertThat(bank.bean(CommitListener.class).received()).containsExactly("plain");
         assertThat(bank.fence()).isEmpty();
     }
 
@@ -307,10 +307,10 @@ class ParticipantIT {
     @Test
     void callbacksAreReachableUnderAnyControllerBasePath() throws Exception {
         try (RunningNotes below = RunningNotes.start("below", coordinator, "spring.mvc.servlet.path=/api")) {
-            HttpResponse<String> answer = post(below.url("/concordat/abort"), body("concordat", branch("1")));
+            HttpResponse<String> response = post(below.url("/concordat/abort"), body("concordat", branch("1")));
 
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.body()).contains("\"result\":\"done\"");
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).contains("\"result\":\"done\"");
         }
     }
 

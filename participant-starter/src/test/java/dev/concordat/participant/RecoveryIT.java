@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RecoveryIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Pattern INQUIRY = Pattern.compile("\"transaction\":\"(\\w+)\",\"branch\":\"([\\w.]+)\"");
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -32,13 +32,13 @@ class RecoveryIT {
         coordinator.close();
     }
 
-    private static StubCoordinator.Answer outcome(StubCoordinator.Request request, String outcome) {
+    private static StubCoordinator.Response outcome(StubCoordinator.Request request, String outcome) {
         if (!request.path().endsWith("/outcomes")) {
             return StubCoordinator.committing(request);
         }
         Matcher inquiry = INQUIRY.matcher(request.body());
         assertThat(inquiry.find()).isTrue();
-        return new StubCoordinator.Answer(
+        return new StubCoordinator.Response(
                 200,
                 "{\"outcomes\":[{\"transaction\":\"" + inquiry.group(1) + "\",\"branch\":\"" + inquiry.group(2)
                         + "\",\"outcome\":\"" + outcome + "\"}]}");
@@ -51,7 +51,7 @@ class RecoveryIT {
             first.bean(Journeys.class).run(() -> first.bean(Notes.class).write("a"));
             assertThat(first.prepared()).hasSize(1);
         }
-        coordinator.behave(request -> outcome(request, "pending"));
+        coordinator.respondWith(request -> outcome(request, "pending"));
         try (RunningNotes second = RunningNotes.start(
                 database,
                 "bank",
@@ -59,23 +59,23 @@ class RecoveryIT {
                 "concordat.recovery.grace=0s",
                 "concordat.recovery.interval=50ms",
                 "concordat.recovery.start-wait=1s")) {
-            await().atMost(BOUND)
+            await().atMost(LIMIT)
                     .until(() -> coordinator.requests().stream()
                                     .filter(request -> request.path().endsWith("/outcomes"))
                                     .count()
                             > 3);
             assertThat(second.prepared()).hasSize(1);
 
-            coordinator.behave(request -> outcome(request, "commit"));
+            coordinator.respondWith(request -> outcome(request, "commit"));
 
-            await().atMost(BOUND).until(() -> second.prepared().isEmpty());
+            await().atMost(LIMIT).until(() -> second.prepared().isEmpty());
             assertThat(second.notes()).containsExactly("a");
         }
     }
 
     @Test
     void inquiryMarksATimedOutBranchAsExpired() throws Exception {
-        coordinator.behave(
+        coordinator.respondWith(
                 request -> outcome(request, request.body().contains("\"expired\":true") ? "abort" : "pending"));
         try (RunningNotes bank = RunningNotes.start(
                 "bank",
@@ -89,7 +89,7 @@ class RecoveryIT {
                 return null;
             });
 
-            await().atMost(BOUND).until(() -> bank.prepared().isEmpty());
+            await().atMost(LIMIT).until(() -> bank.prepared().isEmpty());
             assertThat(bank.notes()).isEmpty();
             assertThat(bank.fence()).containsExactly("1 tombstone");
         }
@@ -97,7 +97,7 @@ class RecoveryIT {
 
     @Test
     void foreignPreparedTransactionsAreNeverTouched() {
-        coordinator.behave(request -> outcome(request, "abort"));
+        coordinator.respondWith(request -> outcome(request, "abort"));
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, "concordat.recovery.grace=0s", "concordat.recovery.interval=50ms")) {
             for (String gid : new String[] {
@@ -110,7 +110,7 @@ class RecoveryIT {
             bank.execute("begin; insert into note values ('ours');"
                     + " prepare transaction 'concordat:concordat:01M3250V000000000000000000:1:bank:0'");
 
-            await().atMost(BOUND).until(() -> bank.prepared().size() == 3);
+            await().atMost(LIMIT).until(() -> bank.prepared().size() == 3);
             assertThat(bank.prepared()).noneMatch(gid -> gid.contains(":concordat:01M3250V000000000000000000:1:bank"));
             bank.clear();
         }
@@ -120,7 +120,7 @@ class RecoveryIT {
     void instanceRegistersAndDeregisters() {
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, "concordat.participant.instance=one", "concordat.coordinator.token=secret")) {
-            await().atMost(BOUND).until(() -> coordinator.requests().stream()
+            await().atMost(LIMIT).until(() -> coordinator.requests().stream()
                     .anyMatch(request -> request.method().equals("PUT")
                             && request.path().equals("/v1/participants/bank/instances/one")
                             && request.authorization().equals("Bearer secret")

@@ -155,7 +155,7 @@ class RepositoriesIT {
             });
 
             assertThat(cards.findAll()).isEmpty();
-            assertThat(app.bean(CommitListener.class).heard()).isEmpty();
+            assertThat(app.bean(CommitListener.class).received()).isEmpty();
             assertThat(app.prepared()).hasSize(2);
             app.prepared().forEach(gid -> app.execute("commit prepared '" + gid + "'"));
             assertThat(cards.findAll()).extracting(Card::text).containsExactly("hello");

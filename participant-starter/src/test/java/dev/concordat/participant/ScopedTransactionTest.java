@@ -15,6 +15,6 @@ class ScopedTransactionTest {
 
         new ScopedTransaction(scope).setRollbackOnly("limit exceeded");
 
-        assertThat(scope.branches().fatalCause()).contains(new AbortCause("requested", "limit exceeded"));
+        assertThat(scope.branches().globalAbortCause()).contains(new AbortCause("requested", "limit exceeded"));
     }
 }

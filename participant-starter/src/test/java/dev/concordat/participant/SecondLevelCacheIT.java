@@ -27,7 +27,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  */
 class SecondLevelCacheIT {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(20);
     private static final String JPA = "spring.jpa.properties.";
 
     private static StubCoordinator coordinator;
@@ -90,7 +90,7 @@ class SecondLevelCacheIT {
         assertThat(http.send(request, BodyHandlers.ofString()).body()).contains("\"done\"");
     }
 
-    private static void isThereAndCached() {
+    private static void givenCachedRow() {
         app.bean(Letters.class).saveAndFlush(new Letter(1, "old"));
         assertThat(text(1)).isEqualTo("old");
         assertThat(isCached(1)).isTrue();
@@ -98,24 +98,24 @@ class SecondLevelCacheIT {
 
     @Test
     void preparedChangesAreInvisibleAndLeaveNoTraceAfterAnAbort() throws Exception {
-        isThereAndCached();
+        givenCachedRow();
 
         write(1, "new");
         assertThat(text(1)).isEqualTo("old");
         order("abort");
 
-        await().atMost(SOON).until(() -> text(1).equals("old"));
+        await().atMost(WAIT_LIMIT).until(() -> text(1).equals("old"));
     }
 
     @Test
     void valueReadBeforeTheCommitIsNotServedAfterIt() throws Exception {
-        isThereAndCached();
+        givenCachedRow();
 
         write(1, "new");
         assertThat(text(1)).isEqualTo("old");
         order("commit");
 
-        await().atMost(SOON).until(() -> text(1).equals("new"));
+        await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new"));
     }
 
     @Test
@@ -124,12 +124,12 @@ class SecondLevelCacheIT {
         assertThat(text(1)).isEqualTo("none");
         order("commit");
 
-        await().atMost(SOON).until(() -> text(1).equals("new"));
+        await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new"));
     }
 
     @Test
     void cacheIsUnaffectedOutsideAGlobalTransaction() {
-        isThereAndCached();
+        givenCachedRow();
         TransactionTemplate local = app.bean(TransactionTemplate.class);
 
         local.executeWithoutResult(

@@ -50,7 +50,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @Tag("long")
 class SeveralDatabasesIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -192,7 +192,7 @@ class SeveralDatabasesIT {
     void aRoutedTransactionIsFinishedInTheDatabaseThatItReached() throws Exception {
         Tenants tenants = tenants();
         TransactionId t = transaction();
-        tenants.is("south");
+        tenants.select("south");
 
         List<String> branches = inScope(t, called("1"), () -> shop.write("tenants", "southern"));
 
@@ -206,13 +206,13 @@ class SeveralDatabasesIT {
     void duplicateRequestRoutedElsewhereIsASeparateBranch() throws Exception {
         Tenants tenants = tenants();
         TransactionId t = transaction();
-        tenants.is("north");
+        tenants.select("north");
         List<String> first = inScope(t, called("5"), () -> shop.write("tenants", "once"));
-        tenants.is("south");
-        List<String> again = inScope(t, called("5"), () -> shop.write("tenants", "once"));
+        tenants.select("south");
+        List<String> repeated = inScope(t, called("5"), () -> shop.write("tenants", "once"));
 
-        assertThat(first).isNotEqualTo(again);
-        assertThat(shop.order("commit", t.value(), again.get(0))).contains("\"done\"");
+        assertThat(first).isNotEqualTo(repeated);
+        assertThat(shop.order("commit", t.value(), repeated.get(0))).contains("\"done\"");
         assertThat(prepared("north", t)).hasSize(1);
         assertThat(shop.order("abort", t.value(), first.get(0))).contains("\"done\"");
         assertThat(notes("north")).doesNotContain("once");
@@ -235,7 +235,7 @@ class SeveralDatabasesIT {
         Tenants tenants = tenants();
         Database unknown = PostgresServer.shared().createDatabase();
         execute(unknown, "create table note (text text)");
-        tenants.isOnTheFly(new DriverManagerDataSource(unknown.url(), unknown.user(), unknown.password()));
+        tenants.selectDynamic(new DriverManagerDataSource(unknown.url(), unknown.user(), unknown.password()));
         BranchRegistry registry = called("1");
         try {
             assertThatThrownBy(() -> inScope(transaction(), registry, () -> shop.write("tenants", "nowhere")))
@@ -246,7 +246,7 @@ class SeveralDatabasesIT {
             assertThat(registry.rollbackOnly()).isPresent();
             assertThat(query(unknown, "select text from note")).isEmpty();
         } finally {
-            tenants.isOnTheFly(null);
+            tenants.selectDynamic(null);
         }
     }
 
@@ -254,14 +254,14 @@ class SeveralDatabasesIT {
     void rejectsARoleWhoseBranchesPhaseTwoCannotFinish() {
         Tenants tenants = tenants();
         Database rotating = database("rotating");
-        tenants.isOnTheFly(new DriverManagerDataSource(rotating.url(), "login_three", ""));
+        tenants.selectDynamic(new DriverManagerDataSource(rotating.url(), "login_three", ""));
         try {
             assertThatThrownBy(() -> inScope(transaction(), called("1"), () -> shop.write("tenants", "foreign")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("as the role 'login_three'")
                     .hasMessageContaining("may not finish");
         } finally {
-            tenants.isOnTheFly(null);
+            tenants.selectDynamic(null);
         }
     }
 
@@ -345,7 +345,7 @@ class SeveralDatabasesIT {
                 "alter role login_one nologin",
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'login_one'");
 
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(0)))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(0)))
                 .contains("\"done\""));
         assertThat(query(second("rotating"), "select text from note")).contains("rotated");
     }
@@ -376,10 +376,10 @@ class SeveralDatabasesIT {
         admin(
                 "alter role name_one nologin",
                 "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'name_one'");
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
                 .contains("\"retry\"", "GRANT name_one TO name_two"));
         admin("grant name_one to name_two");
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), stuck.get(0)))
                 .contains("\"done\""));
     }
 
@@ -402,12 +402,12 @@ class SeveralDatabasesIT {
         } finally {
             second.restart();
         }
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(1)))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(1)))
                 .contains("\"done\""));
         // This succeeds once each database of that server has been checked again.
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), "7"))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("commit", t.value(), "7"))
                 .contains("\"hazard\""));
-        await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("abort", t.value(), "8"))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(shop.order("abort", t.value(), "8"))
                 .contains("\"done\""));
         assertThat(notes("stock")).contains("cut off");
     }
@@ -421,7 +421,7 @@ class SeveralDatabasesIT {
         });
         assertThat(prepared("orders", t)).hasSize(1);
         assertThat(prepared("stock", t)).hasSize(1);
-        coordinator.behave(SeveralDatabasesIT::committed);
+        coordinator.respondWith(SeveralDatabasesIT::committed);
         try (RunningShop restarted = RunningShop.start(
                 databases,
                 coordinator,
@@ -430,7 +430,7 @@ class SeveralDatabasesIT {
                 "concordat.recovery.grace=0s",
                 "concordat.recovery.interval=50ms")) {
             assertThat(restarted.dataSource("stock")).isNotNull();
-            await().atMost(BOUND)
+            await().atMost(LIMIT)
                     .until(() -> notes("orders").contains("asked-orders")
                             && notes("stock").contains("asked-stock"));
             assertThat(prepared("orders", t)).isEmpty();
@@ -438,7 +438,7 @@ class SeveralDatabasesIT {
         }
     }
 
-    private static StubCoordinator.Answer committed(StubCoordinator.Request request) {
+    private static StubCoordinator.Response committed(StubCoordinator.Request request) {
         if (!request.path().endsWith("/outcomes")) {
             return StubCoordinator.committing(request);
         }
@@ -450,7 +450,7 @@ class SeveralDatabasesIT {
                     .append("{\"transaction\":\"" + inquiry.group(1) + "\",\"branch\":\"" + inquiry.group(2)
                             + "\",\"outcome\":\"commit\"}");
         }
-        return new StubCoordinator.Answer(200, "{\"outcomes\":[" + outcomes + "]}");
+        return new StubCoordinator.Response(200, "{\"outcomes\":[" + outcomes + "]}");
     }
 
     private Tenants tenants() {

@@ -114,15 +114,15 @@ class SlotsIT {
 
     @Test
     void missingSlotReportsOverloadDespiteExceptionHandlers() throws Exception {
-        HttpResponse<String> answer = call("/write/a");
+        HttpResponse<String> response = call("/write/a");
 
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.headers().firstValue("Retry-After")).contains("1");
-        assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
-        assertThat(answer.headers().firstValue("Concordat-Branches")).isPresent();
-        assertThat(answer.headers().firstValue("Concordat-Branches").orElseThrow())
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.headers().firstValue("Retry-After")).contains("1");
+        assertThat(response.headers().firstValue("Content-Type")).contains("application/problem+json");
+        assertThat(response.headers().firstValue("Concordat-Branches")).isPresent();
+        assertThat(response.headers().firstValue("Concordat-Branches").orElseThrow())
                 .doesNotContain("vote=prepared");
-        assertThat(answer.body()).contains("urn:concordat:problem:overloaded").contains("max_prepared_transactions");
+        assertThat(response.body()).contains("urn:concordat:problem:overloaded").contains("max_prepared_transactions");
         assertThat(bank.notes()).isEmpty();
         assertThat(bank.prepared()).isEmpty();
     }

@@ -49,9 +49,9 @@ public record TraceParent(long traceHigh, long traceLow, long parent, byte flags
      */
     public static TraceParent parse(String text) {
         boolean isVersion00 = text.startsWith("00");
-        boolean isWhole =
+        boolean hasValidLength =
                 text.length() == LENGTH || (!isVersion00 && text.length() > LENGTH && text.charAt(LENGTH) == '-');
-        if (!isWhole
+        if (!hasValidLength
                 || text.charAt(TRACE - 1) != '-'
                 || text.charAt(PARENT - 1) != '-'
                 || text.charAt(FLAGS - 1) != '-') {

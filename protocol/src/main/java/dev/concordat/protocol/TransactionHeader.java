@@ -131,13 +131,13 @@ public record TransactionHeader(
     }
 
     /** Returns this header with the given prepare mode. */
-    public TransactionHeader withPrepare(PrepareMode wanted) {
+    public TransactionHeader withPrepare(PrepareMode mode) {
         return new TransactionHeader(
                 transaction,
                 timeLeft,
                 branch,
                 redirectsReported,
-                wanted,
+                mode,
                 passedOnBy,
                 acceptsCompactBranches,
                 cluster,
@@ -145,10 +145,10 @@ public record TransactionHeader(
     }
 
     /** Returns this header as forwarded by the given instance, with the remaining timeout. */
-    public TransactionHeader passedOn(String instance, Duration left) {
+    public TransactionHeader passedOn(String instance, Duration remaining) {
         return new TransactionHeader(
                 transaction,
-                left,
+                remaining,
                 branch,
                 redirectsReported,
                 prepare,

@@ -75,12 +75,12 @@ class HeaderFuzzTest {
 
     @Test
     void requestHeaderRoundTripsOrIsRejected() {
-        fuzz(REQUEST, text -> comesBack(text, TransactionHeader::parse, TransactionHeader::format));
+        fuzz(REQUEST, text -> roundTrips(text, TransactionHeader::parse, TransactionHeader::format));
     }
 
     @Test
     void responseHeaderRoundTripsOrIsRejected() {
-        fuzz(RESPONSE, text -> comesBack(text, BranchesHeader::parse, BranchesHeader::format));
+        fuzz(RESPONSE, text -> roundTrips(text, BranchesHeader::parse, BranchesHeader::format));
     }
 
     @Test
@@ -95,15 +95,15 @@ class HeaderFuzzTest {
 
     @Test
     void branchIdRoundTripsOrIsRejected() {
-        fuzz("1.2.a", text -> comesBack(text, BranchId::new, BranchId::value));
+        fuzz("1.2.a", text -> roundTrips(text, BranchId::new, BranchId::value));
     }
 
     @Test
     void participantNameRoundTripsOrIsRejected() {
-        fuzz("bank-a", text -> comesBack(text, ParticipantName::new, ParticipantName::value));
+        fuzz("bank-a", text -> roundTrips(text, ParticipantName::new, ParticipantName::value));
     }
 
-    private static <T> boolean comesBack(String text, Function<String, T> parser, Function<T, String> writer) {
+    private static <T> boolean roundTrips(String text, Function<String, T> parser, Function<T, String> writer) {
         T read = orNull(text, parser);
         if (read != null) {
             assertThat(parser.apply(writer.apply(read))).isEqualTo(read);
@@ -119,12 +119,12 @@ class HeaderFuzzTest {
         }
     }
 
-    private static void fuzz(String right, Check check) {
+    private static void fuzz(String valid, Check check) {
         int inputs = Integer.getInteger("fuzz.inputs", 100_000);
         long first = Long.getLong("fuzz.seed", 1);
         int read = 0;
         for (long seed = first; seed < first + inputs; seed++) {
-            String text = mutated(right, new SplittableRandom(seed));
+            String text = mutated(valid, new SplittableRandom(seed));
             try {
                 read += check.accepts(text) ? 1 : 0;
             } catch (RuntimeException | AssertionError | StackOverflowError failure) {
@@ -137,8 +137,8 @@ class HeaderFuzzTest {
     }
 
     /** Applies up to three mutations, each of which deletes, duplicates, replaces or inserts a fragment. */
-    private static String mutated(String right, RandomGenerator random) {
-        StringBuilder text = new StringBuilder(right);
+    private static String mutated(String valid, RandomGenerator random) {
+        StringBuilder text = new StringBuilder(valid);
         for (int i = random.nextInt(4); i > 0; i--) {
             int at = random.nextInt(text.length() + 1);
             int end = Math.min(text.length(), at + random.nextInt(6));

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Finding.Words;
+import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 import java.time.Duration;
@@ -15,18 +15,18 @@ final class Advice {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /** A placeholder that the user must replace in a copied command; it is rejected if unchanged. */
-    static final String REASON = Words.REASON;
+    static final String REASON_PLACEHOLDER = Description.REASON_PLACEHOLDER;
 
     private Advice() {}
 
     /** Describes the transaction's state in one sentence. */
-    static String meaning(TransactionView view) {
-        long open = view.branches().stream().filter(Waiting::isOpen).count();
-        String rest = open == 1 ? "1 branch has" : open + " branches have";
+    static String describeState(TransactionView view) {
+        long open = view.branches().stream().filter(ParticipantBacklog::isOpen).count();
+        String openBranches = open == 1 ? "1 branch has" : open + " branches have";
         return switch (view.status()) {
             case "active" -> "Nothing is decided yet.";
-            case "committing" -> "The decision is to commit, which cannot be undone; " + rest + " not acknowledged it.";
-            case "aborting" -> "The decision is to abort, which cannot be undone; " + rest + " not acknowledged it.";
+            case "committing" -> "The decision is to commit, which cannot be undone; " + openBranches + " not acknowledged it.";
+            case "aborting" -> "The decision is to abort, which cannot be undone; " + openBranches + " not acknowledged it.";
             case "committed", "aborted" ->
                 view.branches().stream().anyMatch(branch -> branch.state().equals("resolved-by-operator"))
                         ? "The decision is to " + view.decision()
@@ -36,76 +36,76 @@ final class Advice {
         };
     }
 
-    static List<Next> of(TransactionView view, Instant now) {
+    static List<NextStep> of(TransactionView view, Instant now) {
         if (view.status().equals("active")) {
             return List.of(ofActive(view, now));
         }
-        List<Next> steps = new ArrayList<>();
+        List<NextStep> steps = new ArrayList<>();
         view.branches().stream()
-                .filter(Waiting::isHazard)
+                .filter(ParticipantBacklog::isHazard)
                 .forEach(branch -> steps.addAll(ofHazard(view.transaction(), branch)));
         view.branches().stream()
-                .filter(branch -> Waiting.isOpen(branch) && !Waiting.isHazard(branch))
+                .filter(branch -> ParticipantBacklog.isOpen(branch) && !ParticipantBacklog.isHazard(branch))
                 .forEach(branch -> steps.addAll(ofUndelivered(view.transaction(), branch)));
-        return steps.isEmpty() ? List.of(Next.of("Nothing: it has ended.")) : steps;
+        return steps.isEmpty() ? List.of(NextStep.of("Nothing: it has ended.")) : steps;
     }
 
-    private static Next ofActive(TransactionView view, Instant now) {
+    private static NextStep ofActive(TransactionView view, Instant now) {
         Instant deadline = view.deadline();
         if (deadline != null && deadline.plus(GRACE).isBefore(now)) {
-            return Next.of(
+            return NextStep.of(
                     "Its deadline has passed, but it was not aborted because the cluster has no leader. Find"
                             + " out why:",
                     "doctor");
         }
-        return Next.of("Nothing: its initiator decides"
+        return NextStep.of("Nothing: its initiator decides"
                 + (deadline == null ? "." : ", or it is aborted in " + Ages.since(now, deadline) + "."));
     }
 
-    private static List<Next> ofHazard(String transaction, BranchView branch) {
+    private static List<NextStep> ofHazard(String transaction, BranchView branch) {
         String participant = branch.participant();
         String name = branch.branch();
         return List.of(
-                Next.of("Branch " + name + ": " + participant
+                NextStep.of("Branch " + name + ": " + participant
                         + " finds neither the prepared work nor a proof of its commit. It was committed or rolled"
                         + " back manually, or its database was restored. Check the data there."),
-                Next.of(
+                NextStep.of(
                         "If the proof is available again (a restore finished, or the wrong database was"
                                 + " configured), retry, which is always safe:",
                         "retry",
                         transaction),
-                Next.of(
+                NextStep.of(
                         "If the work is in the data, record that:",
                         "resolve",
                         transaction,
                         name,
                         "--outcome=committed",
-                        "--reason=" + REASON),
-                Next.of(
+                        "--reason=" + REASON_PLACEHOLDER),
+                NextStep.of(
                         "If it is not, and you have repaired the data or accept the loss:",
                         "resolve",
                         transaction,
                         name,
                         "--outcome=aborted",
-                        "--reason=" + REASON));
+                        "--reason=" + REASON_PLACEHOLDER));
     }
 
-    private static List<Next> ofUndelivered(String transaction, BranchView branch) {
+    private static List<NextStep> ofUndelivered(String transaction, BranchView branch) {
         String participant = branch.participant();
         String error = branch.lastError();
-        String what;
+        String advice;
         if (error == null) {
-            what = "Nothing yet: the decision is being delivered to " + participant + ".";
+            advice = "Nothing yet: the decision is being delivered to " + participant + ".";
         } else if (error.startsWith("retry")) {
-            what = participant + " is running but cannot execute the decision: fix the cause of its error.";
+            advice = participant + " is running but cannot execute the decision: fix the cause of its error.";
         } else if (error.contains("Foreign cluster")) {
-            what = participant + " belongs to another cluster: set concordat.cluster-id to the same in coordinators and"
+            advice = participant + " belongs to another cluster: set concordat.cluster-id to the same in coordinators and"
                     + " services.";
         } else {
-            what = "Start " + participant + " if it is down, and fix the cause of the error.";
+            advice = "Start " + participant + " if it is down, and fix the cause of the error.";
         }
-        Next retry = Next.of(
-                "Branch " + branch.branch() + ": " + what
+        NextStep retry = NextStep.of(
+                "Branch " + branch.branch() + ": " + advice
                         + " Delivery is then retried automatically; to retry now, which is always safe:",
                 "retry",
                 transaction);
@@ -113,13 +113,13 @@ final class Advice {
                 ? List.of(retry)
                 : List.of(
                         retry,
-                        Next.of(
+                        NextStep.of(
                                 "Only if " + participant
                                         + " will never come back, because its data is permanently lost, resolve the branch manually:",
                                 "resolve",
                                 transaction,
                                 branch.branch(),
                                 "--outcome=aborted",
-                                "--reason=" + REASON));
+                                "--reason=" + REASON_PLACEHOLDER));
     }
 }

@@ -7,22 +7,22 @@ import java.time.Instant;
 final class Ages {
 
     /** A unit is used from two of it on, where the next smaller one adds little. */
-    private static final int TWICE = 2;
+    private static final int UNIT_THRESHOLD = 2;
 
     private Ages() {}
 
-    static String since(Instant then, Instant now) {
-        return text(Duration.between(then, now));
+    static String since(Instant start, Instant now) {
+        return format(Duration.between(start, now));
     }
 
-    static String text(Duration duration) {
+    static String format(Duration duration) {
         Duration age = duration.isNegative() ? Duration.ZERO : duration;
-        if (age.toMinutes() < TWICE) {
+        if (age.toMinutes() < UNIT_THRESHOLD) {
             return age.toSeconds() + " s";
         }
-        if (age.toHours() < TWICE) {
+        if (age.toHours() < UNIT_THRESHOLD) {
             return age.toMinutes() + " min";
         }
-        return age.toDays() < TWICE ? age.toHours() + " h" : age.toDays() + " d";
+        return age.toDays() < UNIT_THRESHOLD ? age.toHours() + " h" : age.toDays() + " d";
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.log.BackupCodec;
@@ -45,22 +45,22 @@ final class BackupCommand implements ShellCommand {
             throw new ClientFailure("There is no directory " + directory, "Create it first");
         }
         if (!force && Files.exists(target)) {
-            throw taken();
+            throw fileExistsFailure();
         }
         try {
-            Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");
+            Path partFile = Files.createTempFile(directory, "." + target.getFileName(), ".part");
             try {
-                session.coordinators().download("v1/cluster/backup", part, bytes -> session.err()
+                session.coordinators().download("v1/cluster/backup", partFile, bytes -> session.err()
                         .println(bytes / KILOBYTE + " KB so far"));
-                if (!BackupCodec.isWhole(part)) {
+                if (!BackupCodec.isIntact(partFile)) {
                     throw new ClientFailure("The download is damaged or truncated, and was discarded", "Try again");
                 }
-                moved(part, target);
+                moveIntoPlace(partFile, target);
                 Document document = new Document(target.toString(), Files.size(target));
                 session.print(document, () -> text(document));
                 return Verdict.CLEAN;
             } finally {
-                Files.deleteIfExists(part);
+                Files.deleteIfExists(partFile);
             }
         } catch (IOException e) {
             throw new ClientFailure(
@@ -69,25 +69,25 @@ final class BackupCommand implements ShellCommand {
         }
     }
 
-    private ClientFailure taken() {
+    private ClientFailure fileExistsFailure() {
         return new ClientFailure("There is a file " + to, "Name another one, or replace it by --force");
     }
 
-    private void moved(Path part, Path target) throws IOException {
-        try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
+    private void moveIntoPlace(Path partFile, Path target) throws IOException {
+        try (FileChannel file = FileChannel.open(partFile, StandardOpenOption.WRITE)) {
             file.force(true);
         }
         if (force) {
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(partFile, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             return;
         }
         try {
             // A link, unlike a move, never replaces a file that was created in the meantime.
-            Files.createLink(target, part);
-        } catch (FileAlreadyExistsException meanwhile) {
-            throw taken();
-        } catch (UnsupportedOperationException none) {
-            Files.move(part, target);
+            Files.createLink(target, partFile);
+        } catch (FileAlreadyExistsException e) {
+            throw fileExistsFailure();
+        } catch (UnsupportedOperationException e) {
+            Files.move(partFile, target);
         }
     }
 

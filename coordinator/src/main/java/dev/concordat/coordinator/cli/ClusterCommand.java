@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -16,17 +16,17 @@ final class ClusterCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        ClusterReading cluster = Survey.of(session.coordinators(), true);
-        List<Finding> findings = Checkup.ofNodes(cluster, session.now());
-        session.print(cluster, () -> text(cluster, session.now()) + Report.findings(findings, session.invocation()));
-        return Report.verdict(findings);
+        ClusterReading cluster = ClusterSurvey.of(session.coordinators(), true);
+        List<ClusterFinding> findings = ClusterChecks.checkNodes(cluster, session.now());
+        session.print(cluster, () -> text(cluster, session.now()) + ClusterReport.findings(findings, session.invocation()));
+        return ClusterReport.verdict(findings);
     }
 
     static String text(ClusterReading cluster, Instant now) {
         Table table = new Table("node", "role", "state", "url", "build", ">disk free", ">clock", ">last contact");
         cluster.nodes().forEach(node -> {
             ClusterReading.@Nullable Build build = cluster.builds().get(node.node());
-            table.row(
+            table.addRow(
                     node.node(),
                     node.role(),
                     node.state(),
@@ -36,7 +36,7 @@ final class ClusterCommand implements ShellCommand {
                     node.clockAhead() == null ? "-" : offset(node.clockAhead().toSeconds()),
                     node.lastContactAt() == null ? "-" : Ages.since(node.lastContactAt(), now));
         });
-        return Report.headline(cluster) + "\n\n" + table;
+        return ClusterReport.headline(cluster) + "\n\n" + table;
     }
 
     private static String disk(@Nullable Long free) {

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,39 +18,39 @@ import tools.jackson.databind.JsonNode;
         })
 final class DoctorCommand implements ShellCommand {
 
-    private static final String NOT_SEEN =
+    private static final String AUDIT_HINT =
             "This command does not read the participants' databases. To check them for partial"
                     + " commits, run the audit:";
 
     /** The JSON output. */
-    record Document(String verdict, List<Finding.Document> findings) {}
+    record Document(String verdict, List<ClusterFinding.Document> findings) {}
 
     @Override
     public Verdict run(Session session) {
-        ClusterReading cluster = Survey.of(session.coordinators(), true);
+        ClusterReading cluster = ClusterSurvey.of(session.coordinators(), true);
         Instant now = session.now();
-        List<Finding> findings = new ArrayList<>(Checkup.ofNodes(cluster, now));
-        findings.addAll(Checkup.ofRest(cluster, now));
+        List<ClusterFinding> findings = new ArrayList<>(ClusterChecks.checkNodes(cluster, now));
+        findings.addAll(ClusterChecks.checkEnvironment(cluster, now));
         if (cluster.leader() != null) {
-            List<Waiting> owed = Waiting.of(session.transactions().owed().views());
-            List<Finding> waiting = Checkup.ofWaiting(owed, now);
-            findings.addAll(waiting);
-            Checkup.ofParticipants(participants(session), owed, now).stream()
-                    .filter(finding ->
-                            waiting.stream().noneMatch(other -> other.subject().equals(finding.subject())))
+            List<ParticipantBacklog> backlogs = ParticipantBacklog.of(session.transactions().undelivered().views());
+            List<ClusterFinding> backlogFindings = ClusterChecks.checkBacklogs(backlogs, now);
+            findings.addAll(backlogFindings);
+            ClusterChecks.checkParticipants(participants(session), backlogs, now).stream()
+                    .filter(clusterFinding ->
+                            backlogFindings.stream().noneMatch(other -> other.subject().equals(clusterFinding.subject())))
                     .forEach(findings::add);
         }
-        Undecided undecided = Undecided.read(session.coordinators(), cluster);
-        findings.addAll(undecided.findings(now));
-        findings.sort(Finding.WORST_FIRST);
-        Verdict verdict = Report.verdict(findings);
+        UndecidedTransactions undecidedTransactions = UndecidedTransactions.read(session.coordinators(), cluster);
+        findings.addAll(undecidedTransactions.findings(now));
+        findings.sort(ClusterFinding.WORST_FIRST);
+        Verdict verdict = ClusterReport.verdict(findings);
         session.print(
                 new Document(
                         verdict.name().toLowerCase(Locale.ROOT),
-                        findings.stream().map(Finding::document).toList()),
-                () -> Report.headline(cluster) + "\n" + Report.findings(findings, session.invocation())
-                        + "\n" + summary(verdict) + "\n" + undecided.caveat()
-                        + Next.of(NOT_SEEN, "audit", "--database=jdbc:postgresql://HOST:PORT/NAME")
+                        findings.stream().map(ClusterFinding::document).toList()),
+                () -> ClusterReport.headline(cluster) + "\n" + ClusterReport.findings(findings, session.invocation())
+                        + "\n" + summary(verdict) + "\n" + undecidedTransactions.caveat()
+                        + NextStep.of(AUDIT_HINT, "audit", "--database=jdbc:postgresql://HOST:PORT/NAME")
                                 .text(session.invocation()));
         return verdict;
     }
@@ -64,11 +64,11 @@ final class DoctorCommand implements ShellCommand {
     }
 
     private static List<ParticipantReading> participants(Session session) {
-        var answer = session.coordinators().get("v1/participants", "participants");
-        if (answer.isProblem()) {
-            throw answer.failure();
+        var response = session.coordinators().get("v1/participants", "participants");
+        if (response.isProblem()) {
+            throw response.failure();
         }
-        return answer.body()
+        return response.body()
                 .path("participants")
                 .valueStream()
                 .map(DoctorCommand::participant)

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
-import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "list", description = "list transactions, newest first; all given criteria must match")
 final class ListCommand implements ShellCommand {
 
-    private static final int USUAL_LIMIT = 50;
+    private static final int DEFAULT_LIMIT = 50;
 
     @Option(
             names = "--status",
@@ -50,7 +50,7 @@ final class ListCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        Answer page = page(session);
+        CoordinatorResponse page = page(session);
         List<TransactionView> views = page.body()
                 .path("items")
                 .valueStream()
@@ -68,7 +68,7 @@ final class ListCommand implements ShellCommand {
      *
      * @param unreadable why the list lacks the transactions of these clusters
      */
-    record Merged(
+    record MergedPage(
             List<JsonNode> items,
             @Nullable String next,
             @Nullable Map<String, String> unreadable) {}
@@ -76,7 +76,7 @@ final class ListCommand implements ShellCommand {
     /** Merges the clusters' pages. Ids sort by time, so one {@code --after} continues all of them. */
     @Override
     public Verdict run(Sessions sessions) {
-        Sessions.Results<Answer> pages = sessions.each(this::page);
+        Sessions.Results<CoordinatorResponse> pages = sessions.queryAll(this::page);
         List<Item> all = new ArrayList<>();
         pages.values().forEach((cluster, page) -> page.body()
                 .path("items")
@@ -89,7 +89,7 @@ final class ListCommand implements ShellCommand {
                 .orElse("");
         List<Item> items = all.stream()
                 .filter(item -> item.view().transaction().compareTo(end) >= 0)
-                .limit(limit == null ? USUAL_LIMIT : Integer.parseInt(limit.strip()))
+                .limit(limit == null ? DEFAULT_LIMIT : Integer.parseInt(limit.strip()))
                 .toList();
         String next = items.size() < all.size() && !items.isEmpty()
                 ? items.getLast().view().transaction()
@@ -97,9 +97,9 @@ final class ListCommand implements ShellCommand {
         List<TransactionView> views = items.stream().map(Item::view).toList();
         Session overall = sessions.overall();
         overall.print(
-                new Merged(
+                new MergedPage(
                         items.stream()
-                                .<JsonNode>map(item -> Session.labelled(item.cluster(), item.json()))
+                                .<JsonNode>map(item -> Session.withClusterField(item.cluster(), item.json()))
                                 .toList(),
                         next.isEmpty() ? null : next,
                         pages.failures().isEmpty() ? null : pages.failures()),
@@ -109,7 +109,7 @@ final class ListCommand implements ShellCommand {
 
     private static String table(List<Item> items, Instant now) {
         Table table = new Table("transaction", "cluster", "status", ">age", ">branches", "waits for", "name");
-        items.forEach(item -> table.row(
+        items.forEach(item -> table.addRow(
                 item.view().transaction(),
                 item.cluster(),
                 item.view().status(),
@@ -120,8 +120,8 @@ final class ListCommand implements ShellCommand {
         return items.isEmpty() ? text(List.of(), now) : table.toString();
     }
 
-    private Answer page(Session session) {
-        Answer page = session.coordinators().get("v1/transactions" + query(), "items");
+    private CoordinatorResponse page(Session session) {
+        CoordinatorResponse page = session.coordinators().get("v1/transactions" + query(), "items");
         if (page.isProblem()) {
             throw page.failure();
         }
@@ -160,7 +160,7 @@ final class ListCommand implements ShellCommand {
             return "No transaction matches.\n";
         }
         Table table = new Table("transaction", "status", ">age", ">branches", "waits for", "name");
-        views.forEach(view -> table.row(
+        views.forEach(view -> table.addRow(
                 view.transaction(),
                 view.status(),
                 Ages.since(view.createdAt(), now),
@@ -175,36 +175,36 @@ final class ListCommand implements ShellCommand {
             return "its decision";
         }
         String open = view.branches().stream()
-                .filter(Waiting::isOpen)
-                .map(branch -> branch.participant() + (Waiting.isHazard(branch) ? " (HAZARD)" : ""))
+                .filter(ParticipantBacklog::isOpen)
+                .map(branch -> branch.participant() + (ParticipantBacklog.isHazard(branch) ? " (HAZARD)" : ""))
                 .distinct()
                 .collect(Collectors.joining(", "));
         return open.isEmpty() ? "-" : open;
     }
 
     private String hints(List<TransactionView> views, String next, Session session) {
-        List<Next> steps = new ArrayList<>();
+        List<NextStep> steps = new ArrayList<>();
         views.stream()
-                .filter(view -> view.branches().stream().anyMatch(Waiting::isOpen) && view.decision() != null)
+                .filter(view -> view.branches().stream().anyMatch(ParticipantBacklog::isOpen) && view.decision() != null)
                 .reduce((newer, older) -> older)
-                .ifPresent(view -> steps.add(Next.of(
+                .ifPresent(view -> steps.add(NextStep.of(
                         "See the oldest waiting transaction, and what to do about it:", "show", view.transaction())));
         if (!next.isEmpty()) {
-            List<String> more = new ArrayList<>(List.of("list"));
-            option(more, "status", status);
-            option(more, "participant", participant);
-            option(more, "name", name);
-            option(more, "older-than", olderThan);
-            option(more, "limit", limit);
-            more.add("--after=" + next);
-            steps.add(new Next("There are more:", more));
+            List<String> nextPageCommand = new ArrayList<>(List.of("list"));
+            addOption(nextPageCommand, "status", status);
+            addOption(nextPageCommand, "participant", participant);
+            addOption(nextPageCommand, "name", name);
+            addOption(nextPageCommand, "older-than", olderThan);
+            addOption(nextPageCommand, "limit", limit);
+            nextPageCommand.add("--after=" + next);
+            steps.add(new NextStep("There are more:", nextPageCommand));
         }
-        return steps.isEmpty() ? "" : Next.texts(steps, session.invocation());
+        return steps.isEmpty() ? "" : NextStep.formatAll(steps, session.invocation());
     }
 
-    private static void option(List<String> words, String option, @Nullable String value) {
+    private static void addOption(List<String> arguments, String option, @Nullable String value) {
         if (value != null) {
-            words.add("--" + option + "=" + value);
+            arguments.add("--" + option + "=" + value);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
-import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.Printable;
@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(name = "locks", description = "list the locks with their holders and waiters, and recent deadlocks")
 final class LocksCommand implements ShellCommand {
 
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     @Option(names = "--after", paramLabel = "NAME", description = "the page after this lock")
     private @Nullable String after;
@@ -27,7 +27,7 @@ final class LocksCommand implements ShellCommand {
     @Override
     public Verdict run(Session session) {
         String query = after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8);
-        Answer page = session.coordinators().get("v1/locks?limit=" + PAGE + query, "items");
+        CoordinatorResponse page = session.coordinators().get("v1/locks?limit=" + PAGE_SIZE + query, "items");
         if (page.isProblem()) {
             throw page.failure();
         }
@@ -43,8 +43,8 @@ final class LocksCommand implements ShellCommand {
     /** Returns null if they are not available: only a leader has them, and an older version has none. */
     private static @Nullable JsonNode deadlocks(Session session) {
         try {
-            Answer answer = session.coordinators().get("v1/deadlocks", "items");
-            return answer.isProblem() ? null : answer.body().path("items");
+            CoordinatorResponse response = session.coordinators().get("v1/deadlocks", "items");
+            return response.isProblem() ? null : response.body().path("items");
         } catch (ClientFailure noLeader) {
             return null;
         }
@@ -71,19 +71,19 @@ final class LocksCommand implements ShellCommand {
         Instant now = session.now();
         Table table = new Table("lock", "state", "holder or transaction", "owner", ">token", ">for", ">ends in");
         for (JsonNode lock : page.path("items")) {
-            table.row(
+            table.addRow(
                     lock.path("name").asString(""),
                     lock.has("token") ? "held" : "reserved",
-                    party(lock),
+                    holderOrTransaction(lock),
                     lock.path("owner").asString("-"),
                     lock.has("token") ? lock.path("token").asLong() : "-",
                     lock.has("acquiredAt") ? Ages.since(instant(lock, "acquiredAt"), now) : "-",
                     lock.has("expiresAt") ? Ages.since(now, instant(lock, "expiresAt")) : "-");
             for (JsonNode waiter : lock.path("waiters")) {
-                table.row(
+                table.addRow(
                         "",
                         "waiting",
-                        party(waiter),
+                        holderOrTransaction(waiter),
                         "",
                         "",
                         Ages.since(instant(waiter, "since"), now),
@@ -94,12 +94,12 @@ final class LocksCommand implements ShellCommand {
         return table
                 + (next.isEmpty()
                         ? ""
-                        : Next.texts(
-                                List.of(Next.of("There are more locks.", "locks", "--after=" + next)),
+                        : NextStep.formatAll(
+                                List.of(NextStep.of("There are more locks.", "locks", "--after=" + next)),
                                 session.invocation()));
     }
 
-    private static String party(JsonNode view) {
+    private static String holderOrTransaction(JsonNode view) {
         return view.path("holder").asString(view.path("transaction").asString("-"));
     }
 

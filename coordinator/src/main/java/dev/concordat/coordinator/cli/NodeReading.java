@@ -28,7 +28,7 @@ record NodeReading(
         @Nullable Long diskFree,
         boolean isOpen) {
 
-    boolean answers() {
+    boolean responded() {
         return silence == null;
     }
 
@@ -38,6 +38,6 @@ record NodeReading(
 
     /** Returns the node's state in one word. */
     String state() {
-        return answers() ? (condition == null ? "answers" : condition) : "DOWN";
+        return responded() ? (condition == null ? "answers" : condition) : "DOWN";
     }
 }

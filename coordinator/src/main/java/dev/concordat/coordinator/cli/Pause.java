@@ -8,7 +8,7 @@ final class Pause {
 
     private Pause() {}
 
-    static void of(Duration duration) {
+    static void sleep(Duration duration) {
         try {
             Thread.sleep(duration);
         } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.protocol.BranchView;
@@ -44,7 +44,7 @@ final class ResolveCommand implements ShellCommand {
     private String reason = "";
 
     @Option(names = "--yes", description = "do not prompt for confirmation")
-    private boolean sure;
+    private boolean assumeYes;
 
     @Override
     public Verdict run(Session session) {
@@ -54,13 +54,13 @@ final class ResolveCommand implements ShellCommand {
                     "--outcome must be the outcome that you found in the participant's data",
                     "Write committed or aborted");
         }
-        if (reason.isBlank() || reason.equals(Advice.REASON)) {
+        if (reason.isBlank() || reason.equals(Advice.REASON_PLACEHOLDER)) {
             throw new ClientFailure("--reason is blank", "Describe what you found: it is kept for later reference");
         }
-        TransactionId transaction = Transactions.id(id);
-        TransactionView view = Transactions.find(session, transaction);
-        BranchView found = view.branches().stream()
-                .filter(one -> one.branch().equals(branch))
+        TransactionId transaction = TransactionLookup.parseId(id);
+        TransactionView view = TransactionLookup.find(session, transaction);
+        BranchView target = view.branches().stream()
+                .filter(candidate -> candidate.branch().equals(branch))
                 .findFirst()
                 .orElseThrow(() -> new ClientFailure(
                         "The transaction has no branch " + branch,
@@ -75,31 +75,31 @@ final class ResolveCommand implements ShellCommand {
                     "Nothing is decided yet, so there is nothing to resolve",
                     "Run show " + transaction + " for its state");
         }
-        if (found.state().equals(COMMITTED) || found.state().equals(ABORTED)) {
+        if (target.state().equals(COMMITTED) || target.state().equals(ABORTED)) {
             throw new ClientFailure(
-                    "Branch " + branch + " does not need to be resolved: it is " + found.state(), "Nothing was done");
+                    "Branch " + branch + " does not need to be resolved: it is " + target.state(), "Nothing was done");
         }
-        if (Waiting.isOpen(found)) {
-            session.err().println(Printable.of(meaning(view, found, outcome)));
+        if (ParticipantBacklog.isOpen(target)) {
+            session.err().println(Printable.of(describeConsequences(view, target, outcome)));
             confirm(session);
         }
-        TransactionView after = Transactions.known(
+        TransactionView after = TransactionLookup.viewOrThrow(
                 session,
                 transaction,
                 session.coordinators()
                         .post(
-                                "v1/transactions/" + transaction + "/branches/" + found.branch() + "/resolve",
+                                "v1/transactions/" + transaction + "/branches/" + target.branch() + "/resolve",
                                 "transaction",
                                 new JsonMapper().writeValueAsString(new ResolveRequest(outcome, reason))));
         session.print(
                 after,
-                () -> "Done: branch " + found.branch() + " counts as " + outcome + ".\n\n"
+                () -> "Done: branch " + target.branch() + " counts as " + outcome + ".\n\n"
                         + TransactionText.of(after, session.now(), session.invocation()));
-        return Transactions.verdict(after);
+        return TransactionLookup.verdict(after);
     }
 
     /** Describes the consequences of resolving the branch with this outcome. */
-    static String meaning(TransactionView view, BranchView branch, String outcome) {
+    static String describeConsequences(TransactionView view, BranchView branch, String outcome) {
         String decision = String.valueOf(view.decision());
         boolean contradicts = !outcome.startsWith(decision);
         return "The decision is to " + decision + ". You state that branch " + branch.branch() + " of "
@@ -113,13 +113,13 @@ final class ResolveCommand implements ShellCommand {
 
     private void confirm(Session session) {
         session.err().flush();
-        if (!sure && !agrees(System.console())) {
+        if (!assumeYes && !promptForConfirmation(System.console())) {
             throw new ClientFailure("Nothing was done", "Check it again with the show command");
         }
     }
 
     /** Prompts for confirmation, except in a script, which has no terminal. */
-    private static boolean agrees(@Nullable Console console) {
+    private static boolean promptForConfirmation(@Nullable Console console) {
         return console == null || !console.isTerminal() || "yes".equals(console.readLine("Type yes to go on: "));
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
@@ -19,42 +19,42 @@ import picocli.CommandLine.Parameters;
         })
 final class RetryCommand implements ShellCommand {
 
-    private static final int LOOKS = 20;
-    private static final Duration BETWEEN = Duration.ofMillis(250);
+    private static final int MAX_POLLS = 20;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Parameters(paramLabel = "ID", description = "the transaction id")
     private String id = "";
 
     @Override
     public Verdict run(Session session) {
-        TransactionId transaction = Transactions.id(id);
-        TransactionView before = Transactions.find(session, transaction);
-        TransactionView asked = Transactions.known(
+        TransactionId transaction = TransactionLookup.parseId(id);
+        TransactionView before = TransactionLookup.find(session, transaction);
+        TransactionView retried = TransactionLookup.viewOrThrow(
                 session,
                 transaction,
                 session.coordinators().post("v1/transactions/" + transaction + "/retry", "transaction", "{}"));
-        TransactionView after = settled(session, before, asked);
+        TransactionView after = awaitDelivery(session, before, retried);
         session.print(
                 after, () -> outcome(after) + "\n\n" + TransactionText.of(after, session.now(), session.invocation()));
-        return Transactions.verdict(after);
+        return TransactionLookup.verdict(after);
     }
 
-    private static TransactionView settled(Session session, TransactionView before, TransactionView asked) {
-        TransactionView view = asked;
-        for (int look = 0; look < LOOKS && isUnderWay(before, view); look++) {
-            Pause.of(BETWEEN);
-            view = Transactions.find(session, new TransactionId(view.transaction()));
+    private static TransactionView awaitDelivery(Session session, TransactionView before, TransactionView retried) {
+        TransactionView view = retried;
+        for (int poll = 0; poll < MAX_POLLS && isInFlight(before, view); poll++) {
+            Pause.sleep(POLL_INTERVAL);
+            view = TransactionLookup.find(session, new TransactionId(view.transaction()));
         }
         return view;
     }
 
     /** Whether a branch's redelivery is still in flight. */
-    static boolean isUnderWay(TransactionView before, TransactionView now) {
+    static boolean isInFlight(TransactionView before, TransactionView current) {
         Map<String, Integer> attempts = new HashMap<>();
         before.branches().forEach(branch -> attempts.put(branch.branch(), branch.attempts()));
-        return now.decision() != null
-                && now.branches().stream()
-                        .filter(branch -> Waiting.isOpen(branch) && !Waiting.isHazard(branch))
+        return current.decision() != null
+                && current.branches().stream()
+                        .filter(branch -> ParticipantBacklog.isOpen(branch) && !ParticipantBacklog.isHazard(branch))
                         .anyMatch(branch -> branch.attempts() <= attempts.getOrDefault(branch.branch(), 0));
     }
 
@@ -62,15 +62,15 @@ final class RetryCommand implements ShellCommand {
         if (view.decision() == null) {
             return "There was nothing to deliver: nothing is decided yet.";
         }
-        long open = view.branches().stream().filter(Waiting::isOpen).count();
+        long open = view.branches().stream().filter(ParticipantBacklog::isOpen).count();
         if (open == 0) {
             return "Done: every branch has acknowledged.";
         }
-        return "Retried, and " + Checkup.count((int) open, "branch") + " did not do it: "
+        return "Retried, and " + ClusterChecks.pluralize((int) open, "branch") + " did not do it: "
                 + String.join(
                         ", ",
                         view.branches().stream()
-                                .filter(Waiting::isOpen)
+                                .filter(ParticipantBacklog::isOpen)
                                 .map(BranchView::participant)
                                 .distinct()
                                 .toList())

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import java.io.PrintStream;
@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param err for progress, and for notices before an action
  */
 record Session(
-        Coordinators coordinators,
+        ClusterClient coordinators,
         Invocation invocation,
         boolean json,
         InstantSource clock,
@@ -28,7 +28,7 @@ record Session(
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(SerializationFeature.INDENT_OUTPUT)
-            .changeDefaultPropertyInclusion(usual -> usual.withValueInclusion(JsonInclude.Include.NON_NULL))
+            .changeDefaultPropertyInclusion(defaults -> defaults.withValueInclusion(JsonInclude.Include.NON_NULL))
             .build();
 
     TransactionReader transactions() {
@@ -40,7 +40,7 @@ record Session(
     }
 
     /** Returns the document as a JSON object whose first field names its cluster. */
-    static ObjectNode labelled(String cluster, Object document) {
+    static ObjectNode withClusterField(String cluster, Object document) {
         ObjectNode fields = JSON.valueToTree(document);
         return JSON.createObjectNode().put("cluster", cluster).setAll(fields);
     }

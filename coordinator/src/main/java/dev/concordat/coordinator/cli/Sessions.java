@@ -33,7 +33,7 @@ record Sessions(Map<String, Session> byCluster, Session overall) {
     }
 
     /** Runs the query at all clusters concurrently. A cluster that fails does not hide the others. */
-    <T> Results<T> each(Function<Session, T> query) {
+    <T> Results<T> queryAll(Function<Session, T> query) {
         Map<String, CompletableFuture<T>> calls = new LinkedHashMap<>();
         byCluster.forEach((cluster, session) -> calls.put(
                 cluster, CompletableFuture.supplyAsync(() -> query.apply(session), Thread::startVirtualThread)));

@@ -1,16 +1,16 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.Audit;
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorUrls;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Secrets;
-import dev.concordat.coordinator.cli.client.Target;
-import dev.concordat.coordinator.cli.client.Targets;
+import dev.concordat.coordinator.cli.client.ClusterTarget;
+import dev.concordat.coordinator.cli.client.ClusterTargets;
 import dev.concordat.protocol.internal.BuildVersion;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,11 +31,11 @@ import picocli.CommandLine.ParseResult;
 /** Parses the command line and runs the selected command. */
 public final class Shell {
 
-    private static final int REFUSED = 1;
+    private static final int EXIT_FAILED = 1;
     private static final int WIDTH = 110;
     private static final String HELP = "--help";
-    private static final Set<String> WANTS_HELP = Set.of("help", HELP, "-h");
-    private static final Set<String> WANTS_VERSION = Set.of("version", "--version", "-version", "-V");
+    private static final Set<String> HELP_ARGUMENTS = Set.of("help", HELP, "-h");
+    private static final Set<String> VERSION_ARGUMENTS = Set.of("version", "--version", "-version", "-V");
     private static final Set<String> AUDIT_COMMANDS = Set.of(Audit.COMMAND, Audit.LOST, Audit.DRAINED);
 
     private Shell() {}
@@ -65,61 +65,61 @@ public final class Shell {
      *     rejected
      */
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        List<String> words = new ArrayList<>(arguments);
-        if (WANTS_VERSION.contains(words.getFirst())) {
+        List<String> args = new ArrayList<>(arguments);
+        if (VERSION_ARGUMENTS.contains(args.getFirst())) {
             out.println("Concordat coordinator " + BuildVersion.current());
             return 0;
         }
-        if (words.size() > 1 && WANTS_HELP.contains(words.getFirst())) {
-            words = new ArrayList<>(List.of(words.get(1), HELP));
+        if (args.size() > 1 && HELP_ARGUMENTS.contains(args.getFirst())) {
+            args = new ArrayList<>(List.of(args.get(1), HELP));
         }
-        if (AUDIT_COMMANDS.contains(words.getFirst()) && words.stream().anyMatch(WANTS_HELP::contains)) {
-            Objects.requireNonNull(line(new Common()).getSubcommands().get(words.getFirst()))
+        if (AUDIT_COMMANDS.contains(args.getFirst()) && args.stream().anyMatch(HELP_ARGUMENTS::contains)) {
+            Objects.requireNonNull(commandLine(new CommonOptions()).getSubcommands().get(args.getFirst()))
                     .usage(out, Ansi.OFF);
             return 0;
         }
-        if (words.getFirst().equals(Audit.COMMAND)) {
-            return Audit.run(words.subList(1, words.size()), environment, out, err);
+        if (args.getFirst().equals(Audit.COMMAND)) {
+            return Audit.run(args.subList(1, args.size()), environment, out, err);
         }
-        if (words.getFirst().equals(Audit.LOST)) {
-            return Audit.lost(words.subList(1, words.size()), environment, out, err);
+        if (args.getFirst().equals(Audit.LOST)) {
+            return Audit.lost(args.subList(1, args.size()), environment, out, err);
         }
-        if (words.getFirst().equals(Audit.DRAINED)) {
-            return Audit.drained(words.subList(1, words.size()), environment, out, err);
+        if (args.getFirst().equals(Audit.DRAINED)) {
+            return Audit.drained(args.subList(1, args.size()), environment, out, err);
         }
-        Common common = new Common();
-        CommandLine line = line(common);
-        if (WANTS_HELP.contains(words.getFirst())) {
-            line.usage(out, Ansi.OFF);
+        CommonOptions commonOptions = new CommonOptions();
+        CommandLine commandLine = commandLine(commonOptions);
+        if (HELP_ARGUMENTS.contains(args.getFirst())) {
+            commandLine.usage(out, Ansi.OFF);
             return 0;
         }
         String name = "";
         try {
-            ParseResult parsed = line.parseArgs(words.toArray(String[]::new)).subcommand();
+            ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new)).subcommand();
             CommandLine command = parsed.commandSpec().commandLine();
             name = command.getCommandName();
-            if (common.help) {
+            if (commonOptions.help) {
                 command.usage(out, Ansi.OFF);
                 return 0;
             }
-            return run((ShellCommand) command.getCommand(), common, Secrets.of(environment, common.tokenFile), out, err)
+            return run((ShellCommand) command.getCommand(), commonOptions, Secrets.of(environment, commonOptions.tokenFile), out, err)
                     .exitCode();
         } catch (ParameterException malformed) {
-            err.println(Refusals.of(malformed));
-            return REFUSED;
+            err.println(UsageErrors.format(malformed));
+            return EXIT_FAILED;
         } catch (ClientFailure failure) {
             err.println(name + ": " + failure.getMessage());
-            return REFUSED;
-        } catch (RuntimeException unforeseen) {
+            return EXIT_FAILED;
+        } catch (RuntimeException unexpected) {
             // Its message may contain secrets, so it is not printed.
-            err.println(name + ": Unexpected error (" + unforeseen.getClass().getName()
+            err.println(name + ": Unexpected error (" + unexpected.getClass().getName()
                     + "), which is a bug to report. Use the jar of the same version as the coordinators.");
-            return REFUSED;
+            return EXIT_FAILED;
         }
     }
 
-    private static CommandLine line(Common common) {
-        CommandLine line = new CommandLine(new Root());
+    private static CommandLine commandLine(CommonOptions commonOptions) {
+        CommandLine commandLine = new CommandLine(new Root());
         for (ShellCommand command : List.of(
                 new StatusCommand(),
                 new ListCommand(),
@@ -133,36 +133,36 @@ public final class Shell {
                 new BackupCommand(),
                 new UnpackCommand())) {
             CommandLine sub = new CommandLine(command);
-            sub.addMixin("common", common);
-            line.addSubcommand(sub);
+            sub.addMixin("common", commonOptions);
+            commandLine.addSubcommand(sub);
         }
-        Audit.commands().forEach(line::addSubcommand);
-        return line.registerConverter(Path.class, text -> Path.of(TypedText.path(text)))
+        Audit.commands().forEach(commandLine::addSubcommand);
+        return commandLine.registerConverter(Path.class, text -> Path.of(UserInput.path(text)))
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(WIDTH);
     }
 
-    private static Verdict run(ShellCommand command, Common common, Secrets secrets, PrintStream out, PrintStream err) {
-        List<Target> given = Targets.parse(common.coordinators);
-        List<URI> named = Targets.urls(given);
+    private static Verdict run(ShellCommand command, CommonOptions commonOptions, Secrets secrets, PrintStream out, PrintStream err) {
+        List<ClusterTarget> configured = ClusterTargets.parse(commonOptions.coordinators);
+        List<URI> allUrls = ClusterTargets.urls(configured);
         if (secrets.token() != null) {
-            CoordinatorUrls.inTheOpen(named).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
+            CoordinatorUrls.unencrypted(allUrls).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
         }
-        Function<List<URI>, Session> session = urls -> new Session(
-                new Coordinators(
-                        urls.isEmpty() ? CoordinatorUrls.parse(List.of(Common.DEFAULT_COORDINATOR)) : urls,
+        Function<List<URI>, Session> sessionFactory = urls -> new Session(
+                new ClusterClient(
+                        urls.isEmpty() ? CoordinatorUrls.parse(List.of(CommonOptions.DEFAULT_COORDINATOR)) : urls,
                         secrets.token()),
-                Invocation.here(urls),
-                common.json,
+                Invocation.current(urls),
+                commonOptions.json,
                 InstantSource.system(),
                 out,
                 err);
-        List<Target> targets = Targets.group(given, secrets.token());
+        List<ClusterTarget> targets = ClusterTargets.group(configured, secrets.token());
         if (targets.size() < 2) {
-            return command.run(session.apply(named));
+            return command.run(sessionFactory.apply(allUrls));
         }
         Map<String, Session> sessions = new LinkedHashMap<>();
-        targets.forEach(target -> sessions.put(target.label(), session.apply(target.urls())));
-        return command.run(new Sessions(sessions, session.apply(named)));
+        targets.forEach(clusterTarget -> sessions.put(clusterTarget.label(), sessionFactory.apply(clusterTarget.urls())));
+        return command.run(new Sessions(sessions, sessionFactory.apply(allUrls)));
     }
 }

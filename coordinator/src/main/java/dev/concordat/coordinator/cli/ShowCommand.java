@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
-import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
@@ -23,7 +23,7 @@ final class ShowCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        TransactionView view = Transactions.find(session, Transactions.id(id));
+        TransactionView view = TransactionLookup.find(session, TransactionLookup.parseId(id));
         session.print(view, () -> TransactionText.of(view, session.now(), session.invocation()));
         return Verdict.CLEAN;
     }
@@ -31,37 +31,37 @@ final class ShowCommand implements ShellCommand {
     /** Several clusters have a record only of an abort because of a branch under the wrong cluster. The JSON output is the first. */
     @Override
     public Verdict run(Sessions sessions) {
-        TransactionId transaction = Transactions.id(id);
-        Sessions.Results<Answer> answers =
-                sessions.each(session -> session.transactions().transaction(transaction));
+        TransactionId transaction = TransactionLookup.parseId(id);
+        Sessions.Results<CoordinatorResponse> responses =
+                sessions.queryAll(session -> session.transactions().transaction(transaction));
         List<JsonNode> documents = new ArrayList<>();
         StringBuilder text = new StringBuilder();
-        answers.values().forEach((cluster, answer) -> {
-            if (!answer.isProblem()) {
-                TransactionView view = TransactionReader.view(answer.body());
+        responses.values().forEach((cluster, response) -> {
+            if (!response.isProblem()) {
+                TransactionView view = TransactionReader.view(response.body());
                 Session owner = sessions.of(cluster);
-                documents.add(Session.labelled(cluster, view));
+                documents.add(Session.withClusterField(cluster, view));
                 text.append("cluster " + cluster + "\n" + TransactionText.of(view, owner.now(), owner.invocation()));
             }
         });
         if (documents.isEmpty()) {
-            throw notFound(sessions, transaction, answers);
+            throw notFound(sessions, transaction, responses);
         }
         sessions.overall().print(documents.getFirst(), text::toString);
         return Verdict.CLEAN;
     }
 
     private static ClientFailure notFound(
-            Sessions sessions, TransactionId transaction, Sessions.Results<Answer> answers) {
-        if (!answers.failures().isEmpty()) {
+            Sessions sessions, TransactionId transaction, Sessions.Results<CoordinatorResponse> responses) {
+        if (!responses.failures().isEmpty()) {
             return new ClientFailure(
-                    answers.failureText() + "The other clusters have no record of " + transaction,
+                    responses.failureText() + "The other clusters have no record of " + transaction,
                     "Its outcome is not known until that cluster responds");
         }
         // A cluster that has forgotten that period may have been the owner, so "never decided" would be a guess.
-        Map.Entry<String, Answer> vaguest = answers.values().entrySet().stream()
+        Map.Entry<String, CoordinatorResponse> leastCertain = responses.values().entrySet().stream()
                 .min(Comparator.comparing(entry -> entry.getValue().slug().equals("transaction-unknown")))
                 .orElseThrow();
-        return Transactions.missing(sessions.of(vaguest.getKey()), transaction, vaguest.getValue());
+        return TransactionLookup.notFoundFailure(sessions.of(leastCertain.getKey()), transaction, leastCertain.getValue());
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli;
 
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import java.time.Instant;
@@ -23,37 +23,37 @@ final class StatusCommand implements ShellCommand {
             String verdict,
             @Nullable String leader,
             List<NodeReading> nodes,
-            List<Waiting> waiting,
-            Undecided undecided,
-            List<Finding.Document> findings) {}
+            List<ParticipantBacklog> waiting,
+            UndecidedTransactions undecided,
+            List<ClusterFinding.Document> findings) {}
 
-    private record Reading(Verdict verdict, Document document, String text) {}
+    private record StatusResult(Verdict verdict, Document document, String text) {}
 
     /** The JSON output for several clusters. */
     record Overview(String verdict, List<JsonNode> clusters) {}
 
     @Override
     public Verdict run(Session session) {
-        Reading reading = read(session);
-        session.print(reading.document(), reading::text);
-        return reading.verdict();
+        StatusResult result = read(session);
+        session.print(result.document(), result::text);
+        return result.verdict();
     }
 
     @Override
     public Verdict run(Sessions sessions) {
-        Sessions.Results<Reading> results = sessions.each(StatusCommand::read);
+        Sessions.Results<StatusResult> results = sessions.queryAll(StatusCommand::read);
         Verdict verdict = results.failures().isEmpty()
                 ? Collections.max(
-                        results.values().values().stream().map(Reading::verdict).toList())
+                        results.values().values().stream().map(StatusResult::verdict).toList())
                 : Verdict.VIOLATIONS;
         List<JsonNode> documents = new ArrayList<>();
         StringBuilder text = new StringBuilder();
-        results.values().forEach((cluster, reading) -> {
-            documents.add(Session.labelled(cluster, reading.document()));
-            text.append("cluster " + cluster + ": " + reading.text() + "\n");
+        results.values().forEach((cluster, result) -> {
+            documents.add(Session.withClusterField(cluster, result.document()));
+            text.append("cluster " + cluster + ": " + result.text() + "\n");
         });
         results.failures()
-                .forEach((cluster, problem) -> documents.add(Session.labelled(cluster, Map.of("error", problem))));
+                .forEach((cluster, problem) -> documents.add(Session.withClusterField(cluster, Map.of("error", problem))));
         sessions.overall()
                 .print(
                         new Overview(verdict.name().toLowerCase(Locale.ROOT), documents),
@@ -61,71 +61,71 @@ final class StatusCommand implements ShellCommand {
         return verdict;
     }
 
-    private static Reading read(Session session) {
-        ClusterReading cluster = Survey.of(session.coordinators(), false);
+    private static StatusResult read(Session session) {
+        ClusterReading cluster = ClusterSurvey.of(session.coordinators(), false);
         // Decisions cannot be read without a leader.
-        TransactionReader.Listing owed = cluster.leader() == null
-                ? TransactionReader.Listing.NONE
-                : session.transactions().owed();
-        List<Waiting> waiting = Waiting.of(owed.views());
-        Undecided undecided = Undecided.read(session.coordinators(), cluster);
+        TransactionReader.TransactionListing undelivered = cluster.leader() == null
+                ? TransactionReader.TransactionListing.NONE
+                : session.transactions().undelivered();
+        List<ParticipantBacklog> waiting = ParticipantBacklog.of(undelivered.views());
+        UndecidedTransactions undecidedTransactions = UndecidedTransactions.read(session.coordinators(), cluster);
         Instant now = session.now();
-        List<Finding> findings = new ArrayList<>(Checkup.ofNodes(cluster, now));
-        findings.addAll(Checkup.ofWaiting(waiting, now));
-        findings.addAll(undecided.findings(now));
-        findings.sort(Finding.WORST_FIRST);
-        Verdict verdict = Report.verdict(findings);
-        return new Reading(
+        List<ClusterFinding> findings = new ArrayList<>(ClusterChecks.checkNodes(cluster, now));
+        findings.addAll(ClusterChecks.checkBacklogs(waiting, now));
+        findings.addAll(undecidedTransactions.findings(now));
+        findings.sort(ClusterFinding.WORST_FIRST);
+        Verdict verdict = ClusterReport.verdict(findings);
+        return new StatusResult(
                 verdict,
                 new Document(
                         verdict.name().toLowerCase(Locale.ROOT),
                         cluster.leader(),
                         cluster.nodes(),
                         waiting,
-                        undecided,
-                        findings.stream().map(Finding::document).toList()),
-                text(cluster, waiting, undecided, findings, now, session.invocation()));
+                        undecidedTransactions,
+                        findings.stream().map(ClusterFinding::document).toList()),
+                text(cluster, waiting, undecidedTransactions, findings, now, session.invocation()));
     }
 
     static String text(
             ClusterReading cluster,
-            List<Waiting> waiting,
-            Undecided undecided,
-            List<Finding> findings,
+            List<ParticipantBacklog> waiting,
+            UndecidedTransactions undecidedTransactions,
+            List<ClusterFinding> findings,
             Instant now,
             Invocation invocation) {
-        StringBuilder text = new StringBuilder(Report.headline(cluster) + "\n\n");
+        StringBuilder text = new StringBuilder(ClusterReport.headline(cluster) + "\n\n");
         Table nodes = new Table("node", "role", "state", "url");
         cluster.nodes()
                 .forEach(node ->
-                        nodes.row(node.node(), node.role(), node.state(), Objects.requireNonNullElse(node.url(), "-")));
+                        nodes.addRow(node.node(), node.role(), node.state(), Objects.requireNonNullElse(node.url(), "-")));
         text.append(nodes)
                 .append("\n")
-                .append(inDoubt(cluster, waiting, undecided, now))
-                .append(undecided.caveat());
-        text.append(Report.findings(findings, invocation));
-        return text.append(findings.isEmpty() ? "\n" + calm(waiting).text(invocation) : "")
+                .append(inDoubt(cluster, waiting, undecidedTransactions, now))
+                .append(undecidedTransactions.caveat());
+        text.append(ClusterReport.findings(findings, invocation));
+        return text.append(findings.isEmpty() ? "\n" + noActionStep(waiting).text(invocation) : "")
                 .toString();
     }
 
-    private static Next calm(List<Waiting> waiting) {
+    private static NextStep noActionStep(List<ParticipantBacklog> waiting) {
         return waiting.isEmpty()
-                ? Next.of("No action is needed. For details:", "doctor")
-                : Next.of(
+                ? NextStep.of("No action is needed. For details:", "doctor")
+                : NextStep.of(
                         "No action is needed yet: what is in doubt is recent, and normally completes"
                                 + " automatically. To see the oldest:",
                         "show",
                         waiting.getFirst().oldest());
     }
 
-    private static String inDoubt(ClusterReading cluster, List<Waiting> waiting, Undecided undecided, Instant now) {
-        if (undecided.transactions().isEmpty()) {
+    private static String inDoubt(ClusterReading cluster, List<ParticipantBacklog> waiting, UndecidedTransactions undecidedTransactions, Instant now) {
+        if (undecidedTransactions.transactions().isEmpty()) {
             return waiting(cluster, waiting, now);
         }
-        return (waiting.isEmpty() ? "" : waiting(cluster, waiting, now) + "\n") + undecided.table(now);
+        return (waiting.isEmpty() ? "" : waiting(cluster, waiting, now) + "\n") + undecidedTransactions.table(now);
     }
 
-    private static String waiting(ClusterReading cluster, List<Waiting> waiting, Instant now) {
+    private static String waiting(ClusterReading cluster, List<ParticipantBacklog> waiting, Instant now) {
         if (cluster.leader() == null) {
             return "Transactions in doubt can be listed only when there is a leader.\n";
         }
@@ -133,12 +133,12 @@ final class StatusCommand implements ShellCommand {
             return "Nothing is in doubt.\n";
         }
         Table table = new Table("in doubt at", ">branches", ">hazards", ">oldest", "last error");
-        waiting.forEach(one -> table.row(
-                one.participant(),
-                one.branches(),
-                one.hazards(),
-                Ages.since(one.since(), now),
-                Objects.requireNonNullElse(one.lastError(), "-")));
+        waiting.forEach(backlog -> table.addRow(
+                backlog.participant(),
+                backlog.branches(),
+                backlog.hazards(),
+                Ages.since(backlog.since(), now),
+                Objects.requireNonNullElse(backlog.lastError(), "-")));
         return table.toString();
     }
 }

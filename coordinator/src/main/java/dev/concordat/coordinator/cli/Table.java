@@ -10,12 +10,12 @@ import java.util.stream.IntStream;
 /** Formats a text table whose columns are as wide as their content. */
 final class Table {
 
-    private static final String RIGHT = ">";
+    private static final String RIGHT_ALIGN_PREFIX = ">";
     private static final String GAP = "  ";
-    private static final int LONGEST = 90;
+    private static final int MAX_CELL_WIDTH = 90;
 
     private final List<List<String>> rows = new ArrayList<>();
-    private final List<Boolean> right;
+    private final List<Boolean> rightAligned;
 
     /**
      * Creates a table.
@@ -23,27 +23,27 @@ final class Table {
      * @param headings the column headings; those of numeric columns begin with {@code >}
      */
     Table(String... headings) {
-        right = Arrays.stream(headings)
-                .map(heading -> heading.startsWith(RIGHT))
+        rightAligned = Arrays.stream(headings)
+                .map(heading -> heading.startsWith(RIGHT_ALIGN_PREFIX))
                 .toList();
         rows.add(Arrays.stream(headings)
-                .map(heading -> heading.startsWith(RIGHT) ? heading.substring(1) : heading)
+                .map(heading -> heading.startsWith(RIGHT_ALIGN_PREFIX) ? heading.substring(1) : heading)
                 .toList());
     }
 
-    void row(Object... cells) {
+    void addRow(Object... cells) {
         rows.add(Arrays.stream(cells)
-                .map(cell -> cut(Printable.of(String.valueOf(cell))))
+                .map(cell -> truncate(Printable.of(String.valueOf(cell))))
                 .toList());
     }
 
-    private static String cut(String cell) {
-        return cell.length() <= LONGEST ? cell : cell.substring(0, LONGEST - 1) + "…";
+    private static String truncate(String cell) {
+        return cell.length() <= MAX_CELL_WIDTH ? cell : cell.substring(0, MAX_CELL_WIDTH - 1) + "…";
     }
 
     @Override
     public String toString() {
-        List<Integer> widths = IntStream.range(0, right.size())
+        List<Integer> widths = IntStream.range(0, rightAligned.size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
                         .max()
@@ -51,15 +51,15 @@ final class Table {
                 .boxed()
                 .toList();
         return rows.stream()
-                .map(row -> IntStream.range(0, right.size())
-                        .mapToObj(column -> padded(row.get(column), widths.get(column), right.get(column)))
+                .map(row -> IntStream.range(0, rightAligned.size())
+                        .mapToObj(column -> pad(row.get(column), widths.get(column), rightAligned.get(column)))
                         .collect(Collectors.joining(GAP))
                         .stripTrailing())
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    private static String padded(String text, int width, boolean right) {
+    private static String pad(String text, int width, boolean rightAligned) {
         String space = " ".repeat(width - text.length());
-        return right ? space + text : text + space;
+        return rightAligned ? space + text : text + space;
     }
 }

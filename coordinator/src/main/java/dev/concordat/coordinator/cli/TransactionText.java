@@ -20,22 +20,22 @@ final class TransactionText {
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
                 + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
-                + "\n" + Advice.meaning(view) + "\n");
-        text.append("begun ").append(when(view.createdAt(), now));
+                + "\n" + Advice.describeState(view) + "\n");
+        text.append("begun ").append(relativeTime(view.createdAt(), now));
         if (view.decidedAt() != null) {
-            text.append(", decided ").append(when(view.decidedAt(), now));
+            text.append(", decided ").append(relativeTime(view.decidedAt(), now));
         }
         if (view.completedAt() != null) {
-            text.append(", complete ").append(when(view.completedAt(), now));
+            text.append(", complete ").append(relativeTime(view.completedAt(), now));
         }
         text.append("\n\n").append(branches(view, now));
         view.branches().stream()
-                .filter(branch -> branch.lastError() != null && Waiting.isOpen(branch))
+                .filter(branch -> branch.lastError() != null && ParticipantBacklog.isOpen(branch))
                 .forEach(branch -> text.append("\n")
                         .append(Paragraph.of("Branch " + branch.branch() + ", last error: " + branch.lastError(), "")));
         return text.append("\n")
                 .append(timeline(view, now))
-                .append(Next.texts(Advice.of(view, now), invocation))
+                .append(NextStep.formatAll(Advice.of(view, now), invocation))
                 .toString();
     }
 
@@ -45,36 +45,36 @@ final class TransactionText {
         }
         Table table = new Table("branch", "participant", "vote", "state", ">attempts", "next attempt");
         view.branches().stream()
-                .sorted(Comparator.comparing(branch -> !Waiting.isOpen(branch)))
-                .forEach(branch -> table.row(
+                .sorted(Comparator.comparing(branch -> !ParticipantBacklog.isOpen(branch)))
+                .forEach(branch -> table.addRow(
                         branch.branch(),
                         branch.participant(),
                         branch.vote() == null ? "-" : branch.vote(),
                         branch.state(),
                         branch.attempts(),
-                        next(branch, now)));
+                        nextAttempt(branch, now)));
         return table.toString();
     }
 
-    private static String next(BranchView branch, Instant now) {
-        @Nullable Instant next = branch.nextAttemptAt();
-        if (!Waiting.isOpen(branch) || next == null) {
-            return Waiting.isHazard(branch) ? "by an operator only" : "-";
+    private static String nextAttempt(BranchView branch, Instant now) {
+        @Nullable Instant nextAttempt = branch.nextAttemptAt();
+        if (!ParticipantBacklog.isOpen(branch) || nextAttempt == null) {
+            return ParticipantBacklog.isHazard(branch) ? "by an operator only" : "-";
         }
-        return next.isAfter(now) ? "in " + Ages.since(now, next) : "now";
+        return nextAttempt.isAfter(now) ? "in " + Ages.since(now, nextAttempt) : "now";
     }
 
     private static String timeline(TransactionView view, Instant now) {
         Table table = new Table("when", ">ago", "what");
         view.timeline()
-                .forEach(event -> table.row(
+                .forEach(event -> table.addRow(
                         event.at().truncatedTo(ChronoUnit.SECONDS),
                         Ages.since(event.at(), now),
                         event.event() + (event.detail() == null ? "" : ": " + event.detail())));
         return table.toString();
     }
 
-    private static String when(Instant then, Instant now) {
-        return then.isAfter(now) ? "just now" : Ages.since(then, now) + " ago";
+    private static String relativeTime(Instant time, Instant now) {
+        return time.isAfter(now) ? "just now" : Ages.since(time, now) + " ago";
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.aot.Unpack;
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

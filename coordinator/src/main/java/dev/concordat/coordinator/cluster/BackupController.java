@@ -34,18 +34,18 @@ import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBo
 final class BackupController {
 
     private static final int BUFFER_BYTES = 64 * 1024;
-    private static final DateTimeFormatter STAMP =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private final ClusterName name;
     private final ReplicatedLog log;
     private final Coordinator coordinator;
-    private final OperatorRecord record;
+    private final OperatorActionLog actionLog;
     private final InstantSource clock;
 
     BackupController(
-            ClusterName name, ReplicatedLog log, Coordinator coordinator, OperatorRecord record, InstantSource clock) {
-        this.record = record;
+            ClusterName name, ReplicatedLog log, Coordinator coordinator, OperatorActionLog actionLog, InstantSource clock) {
+        this.actionLog = actionLog;
         this.name = name;
         this.log = log;
         this.coordinator = coordinator;
@@ -66,7 +66,7 @@ final class BackupController {
                             mediaType = MediaType.APPLICATION_OCTET_STREAM_VALUE,
                             schema = @Schema(type = "string", format = "binary")))
     ResponseEntity<StreamingResponseBody> backup(HttpServletRequest request) {
-        record.note(request, "backup", null, null);
+        actionLog.record(request, "backup", null, null);
         LogStatus status = log.status();
         CoordinatorState state = coordinator.read();
         Instant now = clock.instant();
@@ -78,7 +78,7 @@ final class BackupController {
                 status.indices().applied(),
                 status.term(),
                 new LogTime(now.toEpochMilli()));
-        String file = "concordat-" + name.cluster() + "-" + STAMP.format(now) + ".backup";
+        String file = "concordat-" + name.cluster() + "-" + TIMESTAMP_FORMAT.format(now) + ".backup";
         return ResponseEntity.ok()
                 .contentType(MediaType.APPLICATION_OCTET_STREAM)
                 .header(

@@ -31,16 +31,16 @@ final class ClusterController {
     private final ClusterName clusterName;
     private final ReplicatedLog log;
     private final NodeUrls urls;
-    private final Members members;
-    private final OperatorRecord record;
+    private final MembershipService membershipService;
+    private final OperatorActionLog actionLog;
 
     ClusterController(
-            ClusterName clusterName, ReplicatedLog log, NodeUrls urls, Members members, OperatorRecord record) {
+            ClusterName clusterName, ReplicatedLog log, NodeUrls urls, MembershipService membershipService, OperatorActionLog actionLog) {
         this.clusterName = clusterName;
-        this.record = record;
+        this.actionLog = actionLog;
         this.log = log;
         this.urls = urls;
-        this.members = members;
+        this.membershipService = membershipService;
     }
 
     @GetMapping
@@ -63,7 +63,7 @@ final class ClusterController {
     @Operation(operationId = "takeSnapshot", summary = "Write a snapshot on this node now")
     @ApiResponse(responseCode = "200", description = "the snapshot is durable")
     SnapshotView takeSnapshot(@RequestBody(required = false) @Nullable NoContent body, HttpServletRequest request) {
-        Callers.operator(request);
+        Callers.requireOperator(request);
         try {
             return new SnapshotView(log.takeSnapshot());
         } catch (LogRefusedException refused) {
@@ -79,14 +79,14 @@ final class ClusterController {
             description = "A new node catches up before it votes. Only one change runs at a time; repeating the"
                     + " request resumes it.")
     @ApiResponse(responseCode = "200", description = "the member has the requested role")
-    ClusterView seat(
+    ClusterView putMember(
             @PathVariable String node,
             @RequestBody MemberRequest body,
             @RequestParam @Nullable String reason,
             HttpServletRequest request) {
-        String name = NodeTexts.inPath(node);
-        record.note(request, body.votes() ? "seat-voter" : "seat-standby", name, reason);
-        members.seat(name, body);
+        String name = NodeValidation.nameFromPath(node);
+        actionLog.record(request, body.votes() ? "seat-voter" : "seat-standby", name, reason);
+        membershipService.addOrUpdate(name, body);
         return cluster();
     }
 
@@ -97,9 +97,9 @@ final class ClusterController {
             description = "A leader transfers leadership first. The node id can never be reused.")
     @ApiResponse(responseCode = "200", description = "the node is not a member")
     ClusterView remove(@PathVariable String node, @RequestParam @Nullable String reason, HttpServletRequest request) {
-        String name = NodeTexts.inPath(node);
-        record.note(request, "remove-member", name, reason);
-        members.remove(name);
+        String name = NodeValidation.nameFromPath(node);
+        actionLog.record(request, "remove-member", name, reason);
+        membershipService.remove(name);
         return cluster();
     }
 
@@ -108,8 +108,8 @@ final class ClusterController {
     @ApiResponse(responseCode = "200", description = "the node is the leader")
     ClusterView transferLeadership(
             @RequestBody LeaderRequest body, @RequestParam @Nullable String reason, HttpServletRequest request) {
-        record.note(request, "hand-over", body.node(), reason);
-        members.handOver(body.node());
+        actionLog.record(request, "hand-over", body.node(), reason);
+        membershipService.transferLeadership(body.node());
         return cluster();
     }
 }

@@ -9,7 +9,7 @@ package dev.concordat.coordinator.cluster;
 public record ClusterName(String cluster, int generation) {
 
     /** Returns the name of the log, which in the first generation is the cluster's name. */
-    public String ofLog() {
+    public String logName() {
         return generation == 1 ? cluster : cluster + "/" + generation;
     }
 }

@@ -68,7 +68,7 @@ record ClusterView(
         return switch (member.role()) {
             case LISTENER -> "standby";
             case LEADER, FOLLOWER, CANDIDATE, JOINING, REMOVED, DOWN ->
-                (member.node().equals(leader) ? LogStatus.Role.LEADER : LogStatus.Role.FOLLOWER)
+                (member.node().equals(leader) ? LogStatus.RaftRole.LEADER : LogStatus.RaftRole.FOLLOWER)
                         .name()
                         .toLowerCase(Locale.ROOT);
         };

@@ -15,15 +15,15 @@ public record NodeAddress(String node, @Nullable String url, String host, boolea
 
     /** Returns the URL of this node, given the port that its web server listens on. */
     public String urlAt(int port) {
-        return url == null ? (tls ? "https://" : "http://") + inUrl() + ":" + port : url;
+        return url == null ? (tls ? "https://" : "http://") + urlHost() + ":" + port : url;
     }
 
     /** Returns the host names that clients may use for this node. */
     public List<String> hosts() {
-        return url == null ? List.of(inUrl()) : List.of(inUrl(), URI.create(url).getHost());
+        return url == null ? List.of(urlHost()) : List.of(urlHost(), URI.create(url).getHost());
     }
 
-    private String inUrl() {
+    private String urlHost() {
         return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 }

@@ -20,10 +20,10 @@ import org.springframework.stereotype.Component;
 final class NodeUrls {
 
     /** A lease duration that is effectively permanent. */
-    private static final Duration FOR_GOOD = Duration.ofDays(36_500);
+    private static final Duration PERMANENT_LEASE = Duration.ofDays(36_500);
 
     /** The placeholder for an instance's URL in the directory entry of a removed node. */
-    private static final String BARRED = "removed";
+    private static final String REMOVED_MARKER = "removed";
 
     private final Coordinator coordinator;
 
@@ -34,15 +34,15 @@ final class NodeUrls {
     /** Returns the URL announced for the node, or null if there is none. */
     @Nullable
     String of(String node) {
-        ClusterNode known = coordinator.applied().nodes().find(node);
-        return known == null ? null : known.url();
+        ClusterNode existing = coordinator.applied().nodes().find(node);
+        return existing == null ? null : existing.url();
     }
 
     /** Returns the version and commit that the node announced, or null if it has not done so. */
     @Nullable
     String buildOf(String node) {
-        ClusterNode known = coordinator.applied().nodes().find(node);
-        return known == null || known.build().isEmpty() ? null : known.build();
+        ClusterNode existing = coordinator.applied().nodes().find(node);
+        return existing == null || existing.build().isEmpty() ? null : existing.build();
     }
 
     /** Announces this node, unless the state already has exactly this entry. */
@@ -57,19 +57,19 @@ final class NodeUrls {
     /** Stores another node's URL until that node announces itself, and keeps its feature level and version. */
     void set(String node, String url) {
         CoordinatorState state = coordinator.read();
-        ClusterNode known = state.nodes().find(node);
-        if (known == null || !known.url().equals(url)) {
+        ClusterNode existing = state.nodes().find(node);
+        if (existing == null || !existing.url().equals(url)) {
             coordinator.announce(
-                    known == null
+                    existing == null
                             ? new ClusterNode(node, url, state.nodes().level(), "")
-                            : new ClusterNode(node, url, known.level(), known.build()));
+                            : new ClusterNode(node, url, existing.level(), existing.build()));
         }
     }
 
     /** Records that the node is removed and must not rejoin. */
-    void bar(String node) {
-        if (!isBarred(node)
-                && !(coordinator.register(new Command.Register(ReservedNames.REMOVED_NODES, node, BARRED, FOR_GOOD))
+    void markRemoved(String node) {
+        if (!isRemoved(node)
+                && !(coordinator.register(new Command.Register(ReservedNames.REMOVED_NODES, node, REMOVED_MARKER, PERMANENT_LEASE))
                         instanceof Reply.Leased)) {
             throw Problem.MEMBERSHIP_CONFLICT.because(
                     "Nothing was changed: the directory is full, so it cannot record that "
@@ -79,7 +79,7 @@ final class NodeUrls {
     }
 
     /** Whether an up-to-date state records the node as removed. */
-    boolean isBarred(String node) {
+    boolean isRemoved(String node) {
         return coordinator.read().directory().find(ReservedNames.REMOVED_NODES, node) != null;
     }
 

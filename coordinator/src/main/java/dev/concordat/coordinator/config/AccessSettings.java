@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.security.AccessRules;
-import dev.concordat.coordinator.security.Bearers;
+import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.CertificateRules;
-import dev.concordat.coordinator.security.JwtBearers;
+import dev.concordat.coordinator.security.JwtAuthenticator;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.SecretFile;
 import dev.concordat.coordinator.security.TokenFile;
@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Validates {@code concordat.security}. Every error is a {@link ConfigurationFault} that contains no token. */
+/** Validates {@code concordat.security}. Every error is a {@link InvalidConfigurationException} that contains no token. */
 final class AccessSettings {
 
-    private static final int SHORTEST_TOKEN = 8;
+    private static final int MIN_TOKEN_LENGTH = 8;
 
     private final ConcordatProperties.Security security;
 
@@ -28,22 +28,22 @@ final class AccessSettings {
     /**
      * Builds the access rules.
      *
-     * @param knowsClients whether the server requests client certificates
+     * @param clientAuth whether the server requests client certificates
      */
-    AccessRules rules(boolean knowsClients) {
-        List<Bearers> named = new ArrayList<>();
+    AccessRules rules(boolean clientAuth) {
+        List<TokenAuthenticator> authenticators = new ArrayList<>();
         if (security.tokenFile() != null) {
-            named.add(tokenFile(security.tokenFile()));
+            authenticators.add(tokenFile(security.tokenFile()));
         }
-        JwtBearers jwt = new JwtSettings(security.jwt()).bearers();
+        JwtAuthenticator jwt = new JwtSettings(security.jwt()).authenticator();
         if (jwt != null) {
-            named.add(jwt);
+            authenticators.add(jwt);
         }
         return new AccessRules(
                 token("concordat.security.token", security.token()),
                 token("concordat.security.operator-token", security.operatorToken()),
-                named,
-                certificates(knowsClients));
+                authenticators,
+                certificates(clientAuth));
     }
 
     /** Returns the source of the token that is sent to participants; null if none is configured. */
@@ -56,12 +56,12 @@ final class AccessSettings {
             return token == null ? null : () -> token;
         }
         if (token != null) {
-            throw new ConfigurationFault(property + "-file", property + " is set as well", "Leave one of them out");
+            throw new InvalidConfigurationException(property + "-file", property + " is set as well", "Leave one of them out");
         }
         try {
             return SecretFile.open(Path.of(file));
         } catch (IllegalArgumentException unusable) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     property + "-file",
                     "'" + file + "' cannot be used: " + unusable.getMessage(),
                     "Write the token into that file, and nothing else");
@@ -70,7 +70,7 @@ final class AccessSettings {
 
     RateLimit rateLimit() {
         if (security.rateLimit() < 0) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.security.rate-limit",
                     "it must not be negative",
                     "Set the requests per second allowed for each caller, or 0 for no limit");
@@ -82,14 +82,14 @@ final class AccessSettings {
         try {
             return TokenFile.open(Path.of(name));
         } catch (InvalidPathException malformed) {
-            throw tokenFileFault(name, "it is not a path: " + malformed.getReason());
+            throw tokenFileError(name, "it is not a path: " + malformed.getReason());
         } catch (IllegalArgumentException unusable) {
-            throw tokenFileFault(name, String.valueOf(unusable.getMessage()));
+            throw tokenFileError(name, String.valueOf(unusable.getMessage()));
         }
     }
 
-    private static ConfigurationFault tokenFileFault(String name, String problem) {
-        return new ConfigurationFault(
+    private static InvalidConfigurationException tokenFileError(String name, String problem) {
+        return new InvalidConfigurationException(
                 "concordat.security.token-file",
                 "'" + name + "' cannot be used: " + problem,
                 "Write on each line a principal, its roles (client, participant, operator, viewer; with commas between"
@@ -97,22 +97,22 @@ final class AccessSettings {
                         + " 64-random-hexadecimal-digits");
     }
 
-    private @Nullable CertificateRules certificates(boolean knowsClients) {
-        ConcordatProperties.Certificates named = security.certificates();
-        if (!knowsClients) {
-            if (named.operators().isEmpty() && named.viewers().isEmpty()) {
+    private @Nullable CertificateRules certificates(boolean clientAuth) {
+        ConcordatProperties.Certificates configured = security.certificates();
+        if (!clientAuth) {
+            if (configured.operators().isEmpty() && configured.viewers().isEmpty()) {
                 return null;
             }
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.security.certificates",
                     "it identifies callers by their certificates, but client certificates are not requested",
                     "Set server.ssl.client-auth to want, and server.ssl.bundle to a bundle that trusts the"
                             + " clients' CA");
         }
         try {
-            return new CertificateRules(named.operators(), named.viewers());
+            return new CertificateRules(configured.operators(), configured.viewers());
         } catch (IllegalArgumentException malformed) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.security.certificates",
                     String.valueOf(malformed.getMessage()),
                     "Use the common name (CN) of the certificate");
@@ -120,11 +120,11 @@ final class AccessSettings {
     }
 
     private static @Nullable String token(String property, @Nullable String token) {
-        if (token != null && (token.length() < SHORTEST_TOKEN || !token.chars().allMatch(c -> c > ' ' && c <= '~'))) {
-            throw new ConfigurationFault(
+        if (token != null && (token.length() < MIN_TOKEN_LENGTH || !token.chars().allMatch(c -> c > ' ' && c <= '~'))) {
+            throw new InvalidConfigurationException(
                     property,
                     "the token is too short or holds spaces or characters beyond ASCII",
-                    "Use at least " + SHORTEST_TOKEN
+                    "Use at least " + MIN_TOKEN_LENGTH
                             + " printable ASCII characters without spaces, better 32 random ones");
         }
         return token;

@@ -27,7 +27,7 @@ class AdapterConfiguration {
     }
 
     @Bean
-    GatewaySettings gatewaySettings(NodeSettings settings, NamedBundles bundles) {
+    GatewaySettings gatewaySettings(NodeSettings settings, ConfiguredSslBundles bundles) {
         return GatewaySettings.defaults(settings.cluster(), settings.participantToken())
                 .withTls(bundles.callbacks());
     }
@@ -36,7 +36,7 @@ class AdapterConfiguration {
     ConsoleSettings consoleSettings(ConcordatProperties properties) {
         return new ConsoleSettings(
                 properties.history().url() != null,
-                TraceAddress.check(properties.console().traceUrl()));
+                TraceUrlValidator.check(properties.console().traceUrl()));
     }
 
     @Bean
@@ -52,6 +52,6 @@ class AdapterConfiguration {
     @Bean
     @ConditionalOnProperty("concordat.history.url")
     HistorySettings historySettings(NodeSettings settings, ConcordatProperties properties) {
-        return HistoryAddress.check(settings.cluster(), properties.history(), settings.dataDir());
+        return HistorySettingsValidator.check(settings.cluster(), properties.history(), settings.dataDir());
     }
 }

@@ -26,23 +26,23 @@ final class DataDirectory implements AutoCloseable {
     /**
      * Creates the directory if it is missing, and locks it until {@link #close}.
      *
-     * @throws ConfigurationFault if it is not writable, or another process has locked it
+     * @throws InvalidConfigurationException if it is not writable, or another process has locked it
      */
-    static DataDirectory hold(Path path) {
+    static DataDirectory acquire(Path path) {
         try {
             Files.createDirectories(path);
             FileChannel file =
                     FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (lock(file) == null) {
                 file.close();
-                throw new ConfigurationFault(
+                throw new InvalidConfigurationException(
                         PROPERTY,
                         path + " is in use by another process, perhaps another coordinator",
                         "Stop that process, or give each node a directory of its own");
             }
             return new DataDirectory(path, file);
         } catch (IOException e) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     PROPERTY,
                     path + " cannot be created or written (" + e.getClass().getSimpleName() + ")",
                     "Give this user write permission there, or use another directory");

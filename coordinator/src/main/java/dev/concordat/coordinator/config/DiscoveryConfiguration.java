@@ -44,7 +44,7 @@ class DiscoveryConfiguration {
         String host = URI.create(address.urlAt(1)).getHost();
         InetAddress literal = host == null ? null : AddressRange.literal(host);
         if (host == null || (literal != null && literal.isAnyLocalAddress())) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.url",
                     "the node would register as " + address.host() + ", which services cannot connect to",
                     "Set it to http://host:port, as clients reach this node");
@@ -64,8 +64,8 @@ class DiscoveryConfiguration {
         return health != null && Status.UP.equals(health.getStatus());
     }
 
-    private static ServiceEntry entry(DiscoveryProperties properties, NodeSettings settings, String written) {
-        URI url = URI.create(written.replaceFirst("/$", ""));
+    private static ServiceEntry entry(DiscoveryProperties properties, NodeSettings settings, String nodeUrl) {
+        URI url = URI.create(nodeUrl.replaceFirst("/$", ""));
         Map<String, String> metadata = new HashMap<>(properties.metadata());
         metadata.put(ServiceEntry.CLUSTER, settings.cluster());
         if (!url.getPath().isEmpty()) {

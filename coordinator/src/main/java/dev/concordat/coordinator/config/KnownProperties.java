@@ -40,12 +40,12 @@ final class KnownProperties {
             "spring.ssl.bundle.pem.*.truststore.certificate");
 
     /** The index of the user-chosen bundle name in the name of an SSL bundle property. */
-    private static final int BUNDLE = 4;
+    private static final int BUNDLE_NAME_INDEX = 4;
 
     private static final int BUNDLE_PARTS = 6;
 
     /** The maximum edit distance of a typo. */
-    private static final int SLIP = 2;
+    private static final int MAX_TYPO_DISTANCE = 2;
 
     /** Matches the valid options: the properties of Concordat and of the libraries that it contains. */
     private static final Pattern OPTION =
@@ -57,7 +57,7 @@ final class KnownProperties {
                 .forEach(KnownProperties::report);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
-                names.stream().filter(KnownProperties::isSlip).forEach(name -> report(slip(name, source)));
+                names.stream().filter(KnownProperties::isTypo).forEach(name -> report(typoFinding(name, source)));
             }
         }
         checkOptions(environment);
@@ -73,7 +73,7 @@ final class KnownProperties {
                 instanceof EnumerablePropertySource<?> options) {
             for (String option : options.getPropertyNames()) {
                 if (!OPTION.matcher(option).matches() && !SettingsCheck.isReferenced(environment, option)) {
-                    throw new ConfigurationFault(
+                    throw new InvalidConfigurationException(
                             "--" + option,
                             "a node has no such option",
                             "Write properties with their full names, such as --server.port=8700 or"
@@ -84,24 +84,24 @@ final class KnownProperties {
         }
     }
 
-    private static boolean isSlip(ConfigurationPropertyName property) {
-        String name = general(property);
+    private static boolean isTypo(ConfigurationPropertyName property) {
+        String name = withBundleWildcard(property);
         return !DOCUMENTED.contains(name)
-                && DOCUMENTED.stream().anyMatch(documented -> EditDistance.between(documented, name) <= SLIP);
+                && DOCUMENTED.stream().anyMatch(documented -> EditDistance.between(documented, name) <= MAX_TYPO_DISTANCE);
     }
 
     /** Returns the property name with {@code *} in place of the bundle name. */
-    private static String general(ConfigurationPropertyName name) {
+    private static String withBundleWildcard(ConfigurationPropertyName name) {
         if (name.getNumberOfElements() < BUNDLE_PARTS) {
             return name.toString();
         }
-        return name.chop(BUNDLE) + ".*." + name.subName(BUNDLE + 1);
+        return name.chop(BUNDLE_NAME_INDEX) + ".*." + name.subName(BUNDLE_NAME_INDEX + 1);
     }
 
-    private static SettingFinding slip(ConfigurationPropertyName name, ConfigurationPropertySource source) {
-        String nearest = nearest(general(name));
+    private static SettingFinding typoFinding(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+        String nearest = nearest(withBundleWildcard(name));
         if (nearest.indexOf('*') >= 0) {
-            nearest = nearest.replace("*", name.getElement(BUNDLE, ConfigurationPropertyName.Form.ORIGINAL));
+            nearest = nearest.replace("*", name.getElement(BUNDLE_NAME_INDEX, ConfigurationPropertyName.Form.ORIGINAL));
         }
         return new SettingFinding(
                 name.toString(), "there is no such property", "Did you mean " + nearest, !isEnvironment(source));
@@ -109,7 +109,7 @@ final class KnownProperties {
 
     private static void report(SettingFinding finding) {
         if (finding.fatal()) {
-            throw new ConfigurationFault(finding.key(), finding.problem(), finding.remedy());
+            throw new InvalidConfigurationException(finding.key(), finding.problem(), finding.remedy());
         }
         LOGGER.atWarn()
                 .addKeyValue("property", finding.key())

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.cluster.ClusterName;
 import dev.concordat.coordinator.health.NodeVitals;
-import dev.concordat.coordinator.history.Backlog;
+import dev.concordat.coordinator.history.HistoryQueue;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.ProcessHalt;
@@ -34,15 +34,15 @@ class LogConfiguration {
     ClusterName clusterName(NodeSettings settings, ConcordatProperties properties) {
         int generation = properties.raft().generation();
         if (generation < 1) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.raft.generation", "it is " + generation, "The first generation of a cluster is 1");
         }
         return new ClusterName(settings.cluster(), generation);
     }
 
     @Bean
-    Restore restore(ConcordatProperties properties, InstantSource clock) {
-        return new Restore(properties, clock);
+    StartupRestore restore(ConcordatProperties properties, InstantSource clock) {
+        return new StartupRestore(properties, clock);
     }
 
     @Bean
@@ -52,7 +52,7 @@ class LogConfiguration {
 
     @Bean(destroyMethod = "close")
     DataDirectory dataDirectory(NodeSettings settings) {
-        return DataDirectory.hold(settings.dataDir());
+        return DataDirectory.acquire(settings.dataDir());
     }
 
     @Bean(destroyMethod = "close")
@@ -62,24 +62,24 @@ class LogConfiguration {
             DataDirectory directory,
             AppliedFeed feed,
             NodeVitals vitals,
-            ObjectProvider<Backlog> history,
-            Restore restore,
-            NamedBundles bundles,
+            ObjectProvider<HistoryQueue> history,
+            StartupRestore startupRestore,
+            ConfiguredSslBundles bundles,
             ServerProperties server,
-            ObjectProvider<ProcessHalt> ofProcess) {
-        ProcessHalt halt = ofProcess.getIfAvailable(ProcessHalt::new);
+            ObjectProvider<ProcessHalt> haltProvider) {
+        ProcessHalt halt = haltProvider.getIfAvailable(ProcessHalt::new);
         halt.useDirectory(directory.path());
-        FreeAddress.check(server);
+        PortCheck.check(server);
         settings.members().stream()
                 .filter(member -> member.node().equals(settings.node()))
-                .forEach(FreeAddress::check);
+                .forEach(PortCheck::check);
         RaftOptions options = RaftOptions.of(
-                        settings.node(), name.ofLog(), directory.path(), settings.members(), settings.joins())
-                .with(RaftOptions.Timing.electing(settings.electionTimeout()))
+                        settings.node(), name.logName(), directory.path(), settings.members(), settings.joining())
+                .withTiming(RaftOptions.Timing.withElectionTimeout(settings.electionTimeout()))
                 .withMinFreeBytes(settings.minFreeBytes())
                 .withTls(bundles.members());
-        restore.run(options);
-        LevelFile level = new LevelFile(directory.path());
+        startupRestore.run(options);
+        FeatureLevelFile level = new FeatureLevelFile(directory.path());
         level.check();
         List<LogObserver> observers =
                 Stream.concat(Stream.of(feed, level), history.stream()).toList();

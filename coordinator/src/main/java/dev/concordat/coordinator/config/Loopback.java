@@ -12,7 +12,7 @@ interface Loopback {
     boolean isLoopback(String host);
 
     /** Returns an implementation that uses this machine's resolver. */
-    static Loopback ofThisMachine() {
+    static Loopback system() {
         return host -> {
             try {
                 return Arrays.stream(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);

@@ -39,8 +39,8 @@ class NodeConfiguration {
     @Bean
     NodeSettings nodeSettings(
             ConcordatProperties properties, @Value("${server.address}") String serverAddress, ServerProperties server) {
-        return new SettingsReader(properties, Loopback.ofThisMachine())
-                .read(serverAddress, NamedBundles.knowsClients(server.getSsl()));
+        return new SettingsReader(properties, Loopback.system())
+                .read(serverAddress, ConfiguredSslBundles.isClientAuthEnabled(server.getSsl()));
     }
 
     @Bean
@@ -65,7 +65,7 @@ class NodeConfiguration {
 
     @Bean
     SiteRules siteRules(NodeSettings settings, NodeAddress address) {
-        return new SiteRules(settings.accessRules().asksWhoItIs(), address.hosts());
+        return new SiteRules(settings.accessRules().requiresAuthentication(), address.hosts());
     }
 
     @Bean

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param minFreeBytes free disk space below which new transactions are rejected
  * @param url this node's URL for clients; null to derive it from the web server's port
- * @param joins whether the node is to be added to a running cluster
+ * @param joining whether the node is to be added to a running cluster
  * @param participantToken the secret token sent to participants
  */
 record NodeSettings(
@@ -27,7 +27,7 @@ record NodeSettings(
         @Nullable String url,
         List<RaftOptions.Member> members,
         Duration electionTimeout,
-        boolean joins,
+        boolean joining,
         Policy policy,
         Duration maxLockTtl,
         Duration awaitLimit,

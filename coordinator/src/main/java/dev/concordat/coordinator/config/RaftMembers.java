@@ -17,7 +17,7 @@ final class RaftMembers {
     private static final String MEMBERS = "concordat.raft.members";
     private static final String ADDRESS = "concordat.raft.address";
     private static final String NODE = "concordat.node-id";
-    private static final String FIRST_NODE = "n1";
+    private static final String DEFAULT_NODE_ID = "n1";
     /** Commas, or the blanks and line breaks of a multi-line YAML text. */
     private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*|(?<=[0-9])\\s+(?![\\s=])");
 
@@ -34,18 +34,18 @@ final class RaftMembers {
     /**
      * This node's id and the configured members.
      *
-     * @param joins whether the node is not a member yet and is to be added to a running cluster
+     * @param joining whether the node is not a member yet and is to be added to a running cluster
      */
-    record Found(String node, List<RaftOptions.Member> members, boolean joins) {}
+    record InitialMembers(String node, List<RaftOptions.Member> members, boolean joining) {}
 
-    Found read() {
+    InitialMembers read() {
         List<String> list = properties.raft().members();
-        Found found = list == null ? alone() : among(list);
-        RaftOptions.Member self = self(found.node(), found.members());
-        boolean guarded =
+        InitialMembers initialMembers = list == null ? singleNode() : multiNode(list);
+        RaftOptions.Member self = self(initialMembers.node(), initialMembers.members());
+        boolean secured =
                 properties.raft().sslBundle() != null || properties.raft().trustedNetwork();
-        if (!loopback.isLoopback(self.host()) && !guarded) {
-            throw new ConfigurationFault(
+        if (!loopback.isLoopback(self.host()) && !secured) {
+            throw new InvalidConfigurationException(
                     ADDRESS,
                     "'" + self.host() + ":" + self.port()
                             + "' can be reached from other machines, and anyone who can connect to the Raft port can"
@@ -54,37 +54,37 @@ final class RaftMembers {
                             + " make sure that only members of the cluster can reach the port and set"
                             + " concordat.raft.trusted-network=true; or use a loopback address");
         }
-        return found;
+        return initialMembers;
     }
 
     /** Configures a single-node cluster. No other node connects to its port, so any free one works. */
-    private Found alone() {
-        String node = properties.nodeId() == null ? FIRST_NODE : SettingsReader.name(NODE, properties.nodeId());
+    private InitialMembers singleNode() {
+        String node = properties.nodeId() == null ? DEFAULT_NODE_ID : SettingsReader.requireValidName(NODE, properties.nodeId());
         String address = properties.raft().address();
         RaftOptions.Member self = address == null
                 ? new RaftOptions.Member(node, InetAddress.getLoopbackAddress().getHostAddress(), freePort())
                 : member(ADDRESS, node, address);
-        return new Found(node, List.of(self), false);
+        return new InitialMembers(node, List.of(self), false);
     }
 
-    private Found among(List<String> list) {
+    private InitialMembers multiNode(List<String> list) {
         List<RaftOptions.Member> members = list.stream()
                 .flatMap(SEPARATOR::splitAsStream)
                 .filter(entry -> !entry.isEmpty())
                 .map(RaftMembers::entry)
                 .toList();
         if (members.isEmpty()) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     MEMBERS, "it is empty", "List all voters, or leave it out for a cluster of one");
         }
         if (members.stream().map(RaftOptions.Member::node).distinct().count() != members.size()) {
-            throw new ConfigurationFault(MEMBERS, "a node is listed twice", "Name every node once");
+            throw new InvalidConfigurationException(MEMBERS, "a node is listed twice", "Name every node once");
         }
         Map<String, RaftOptions.Member> byAddress = new HashMap<>();
         for (RaftOptions.Member member : members) {
             RaftOptions.Member other = byAddress.put(member.host() + ":" + member.port(), member);
             if (other != null) {
-                throw new ConfigurationFault(
+                throw new InvalidConfigurationException(
                         MEMBERS,
                         other.node() + " and " + member.node() + " stand at one address, " + member.host() + ":"
                                 + member.port(),
@@ -93,35 +93,35 @@ final class RaftMembers {
         }
         String node = properties.nodeId();
         if (node == null) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     NODE, "it is not set, but " + MEMBERS + " names " + names(members), "Set it to one of them");
         }
         if (properties.raft().address() != null
                 && members.stream().noneMatch(member -> member.node().equals(node))) {
-            return joining(SettingsReader.name(NODE, node), properties.raft().address());
+            return joining(SettingsReader.requireValidName(NODE, node), properties.raft().address());
         }
         RaftOptions.Member self = self(node, members);
         String address = properties.raft().address();
         if (address != null && !member(ADDRESS, node, address).equals(self)) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     ADDRESS,
                     "'" + address + "' differs from the address in " + MEMBERS + " for " + node + " (" + self.host()
                             + ":" + self.port() + ")",
                     "Make both the same, or leave " + ADDRESS + " out");
         }
-        return new Found(node, members, false);
+        return new InitialMembers(node, members, false);
     }
 
     /** Configures a joining node. It needs no member list, because it receives one from the leader that adds it. */
-    private static Found joining(String node, String address) {
-        return new Found(node, List.of(member(ADDRESS, node, address)), true);
+    private static InitialMembers joining(String node, String address) {
+        return new InitialMembers(node, List.of(member(ADDRESS, node, address)), true);
     }
 
     private static RaftOptions.Member self(String node, List<RaftOptions.Member> members) {
         return members.stream()
                 .filter(member -> member.node().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new ConfigurationFault(
+                .orElseThrow(() -> new InvalidConfigurationException(
                         NODE,
                         "'" + node + "' is not among " + names(members) + " of " + MEMBERS,
                         "Set it to one of them, or, for a node that is to be added to the running cluster, set "
@@ -135,21 +135,21 @@ final class RaftMembers {
     private static RaftOptions.Member entry(String entry) {
         int equals = entry.indexOf('=');
         if (equals < 1) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     MEMBERS,
                     "'" + entry + "' is not of the form name=host:port",
                     "Write n1=10.0.0.1:8801,n2=10.0.0.2:8801");
         }
         return member(
                 MEMBERS,
-                SettingsReader.name(MEMBERS, entry.substring(0, equals).strip()),
+                SettingsReader.requireValidName(MEMBERS, entry.substring(0, equals).strip()),
                 entry.substring(equals + 1).strip());
     }
 
     private static RaftOptions.Member member(String property, String node, String address) {
         Integer port = port(address);
         if (port == null) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     property, "'" + address + "' is not of the form host:port", "Write for example 127.0.0.1:8801");
         }
         return new RaftOptions.Member(node, address.substring(0, address.lastIndexOf(':')), port);
@@ -169,7 +169,7 @@ final class RaftMembers {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         } catch (IOException e) {
-            throw new ConfigurationFault(ADDRESS, "no free port was found: " + e.getMessage(), "Set it to host:port");
+            throw new InvalidConfigurationException(ADDRESS, "no free port was found: " + e.getMessage(), "Set it to host:port");
         }
     }
 }

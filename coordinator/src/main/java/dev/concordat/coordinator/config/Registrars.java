@@ -5,8 +5,8 @@ import dev.concordat.coordinator.discovery.EtcdRegistrar;
 import dev.concordat.coordinator.discovery.Registrar;
 import dev.concordat.coordinator.discovery.ZooKeeperRegistrar;
 import dev.concordat.coordinator.security.SecretFile;
-import dev.concordat.coordinator.tls.BundleFault;
-import dev.concordat.coordinator.tls.LiveBundle;
+import dev.concordat.coordinator.tls.InvalidBundleException;
+import dev.concordat.coordinator.tls.ReloadingSslContext;
 import dev.concordat.protocol.internal.discovery.Etcd;
 import dev.concordat.protocol.internal.discovery.RegistryHttp;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class Registrars {
                     "Choose zookeeper, etcd or consul");
             return null;
         }
-        String service = SettingsReader.name(PREFIX + "service", properties.service());
+        String service = SettingsReader.requireValidName(PREFIX + "service", properties.service());
         checkCredentials(type == DiscoveryProperties.Type.CONSUL);
         return switch (type) {
             case ZOOKEEPER -> zooKeeper(service);
@@ -93,19 +93,19 @@ final class Registrars {
         try {
             return new RegistryHttp(properties.endpoints(), tls());
         } catch (IllegalArgumentException malformed) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     PREFIX + "endpoints",
                     String.valueOf(malformed.getMessage()),
                     "List the registry's URLs, such as https://registry.example:2379");
         }
     }
 
-    private @Nullable LiveBundle tls() {
+    private @Nullable ReloadingSslContext tls() {
         String name = properties.sslBundle();
         try {
-            return name == null ? null : LiveBundle.ofClient(bundles, name);
-        } catch (BundleFault fault) {
-            throw new ConfigurationFault(PREFIX + "ssl-bundle", String.valueOf(fault.getMessage()), fault.remedy());
+            return name == null ? null : ReloadingSslContext.ofClient(bundles, name);
+        } catch (InvalidBundleException fault) {
+            throw new InvalidConfigurationException(PREFIX + "ssl-bundle", String.valueOf(fault.getMessage()), fault.remedy());
         }
     }
 
@@ -122,7 +122,7 @@ final class Registrars {
         try {
             return properties.tokenFile() == null ? null : SecretFile.open(Path.of(properties.tokenFile()));
         } catch (IllegalArgumentException unusable) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     PREFIX + "token-file",
                     String.valueOf(unusable.getMessage()),
                     "Name a file that contains only the token");
@@ -131,7 +131,7 @@ final class Registrars {
 
     private static void require(boolean condition, String property, String problem, String remedy) {
         if (!condition) {
-            throw new ConfigurationFault(PREFIX + property, problem, remedy);
+            throw new InvalidConfigurationException(PREFIX + property, problem, remedy);
         }
     }
 }

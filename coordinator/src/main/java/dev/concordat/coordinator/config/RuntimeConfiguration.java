@@ -3,7 +3,7 @@ package dev.concordat.coordinator.config;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ReplicatedLog;
-import dev.concordat.coordinator.runtime.Admission;
+import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
@@ -30,7 +30,7 @@ import org.springframework.context.event.ContextClosedEvent;
 class RuntimeConfiguration {
 
     /** Outlasts an election. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration LOG_TIMEOUT = Duration.ofSeconds(4);
 
     /**
      * High enough for other transactions to continue while a million wait for an unavailable participant. Each takes
@@ -39,25 +39,25 @@ class RuntimeConfiguration {
     private static final int MAX_UNFINISHED = 2_000_000;
 
     @Bean
-    GroupCommit proposer(ReplicatedLog log, AdmissionLimiter workload) {
-        return new GroupCommit(log, task -> Thread.ofVirtual().name("gather").start(task), workload::isOneCallAtMost);
+    GroupCommit proposer(ReplicatedLog log, AdmissionLimiter admissionLimiter) {
+        return new GroupCommit(log, task -> Thread.ofVirtual().name("gather").start(task), admissionLimiter::hasAtMostOneRequest);
     }
 
     @Bean
     LogAccess logAccess(ReplicatedLog log, Proposer proposer) {
-        return new LogAccess(log, proposer, PATIENCE);
+        return new LogAccess(log, proposer, LOG_TIMEOUT);
     }
 
     @Bean
     CompletionWatch completionWatch(ReplicatedLog log, AppliedFeed feed) {
-        CompletionWatch watch = new CompletionWatch(log::applied, log::isAskedByOthers);
+        CompletionWatch watch = new CompletionWatch(log::applied, log::hasForwardedRequests);
         feed.subscribe(watch);
         return watch;
     }
 
     @Bean
-    DeliveryWatch deliveryWatch(AdmissionLimiter workload, AppliedFeed feed) {
-        DeliveryWatch watch = new DeliveryWatch(workload);
+    DeliveryWatch deliveryWatch(AdmissionLimiter admissionLimiter, AppliedFeed feed) {
+        DeliveryWatch watch = new DeliveryWatch(admissionLimiter);
         feed.subscribe(watch);
         return watch;
     }
@@ -91,16 +91,16 @@ class RuntimeConfiguration {
             LogAccess log,
             LockWatch watch,
             NodeVitals vitals,
-            AdmissionLimiter workload,
+            AdmissionLimiter admissionLimiter,
             InstantSource clock,
             Polls polls,
             NodeSettings settings) {
         return new LockService(
                 log,
                 watch,
-                new Admission(MAX_UNFINISHED, vitals, workload),
+                new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter),
                 clock,
-                new LockRequestLimiter(new OldGeneration().maxBytes(), polls::open),
+                new LockRequestLimiter(new OldGeneration().maxBytes(), polls::openCount),
                 settings.maxLockTtl());
     }
 
@@ -112,8 +112,8 @@ class RuntimeConfiguration {
             CompletionWatch completions,
             InstantSource clock,
             NodeVitals vitals,
-            AdmissionLimiter workload) {
+            AdmissionLimiter admissionLimiter) {
         return new Coordinator(
-                log, proposer, voting, completions, clock, new Admission(MAX_UNFINISHED, vitals, workload));
+                log, proposer, voting, completions, clock, new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter));
     }
 }

@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.unit.DataSize;
 
-/** Validates the properties, individually and against each other. Every error is a {@link ConfigurationFault}. */
+/** Validates the properties, individually and against each other. Every error is a {@link InvalidConfigurationException}. */
 final class SettingsReader {
 
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration MAX_DURATION = Duration.ofDays(365);
     private static final Duration DEFAULT_LOCK_TTL = Duration.ofDays(7);
-    private static final Duration LONGEST_AWAIT = Duration.ofMinutes(1);
+    private static final Duration MAX_AWAIT_LIMIT = Duration.ofMinutes(1);
 
     /** With a shorter timeout, every process pause triggers an election. */
-    private static final Duration SHORTEST_ELECTION = Duration.ofMillis(100);
+    private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofMillis(100);
 
     /** Three times this still leaves time to respond to requests. */
-    private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
+    private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final DataSize LEAST_FREE = DataSize.ofMegabytes(16);
+    private static final DataSize MIN_FREE_SPACE = DataSize.ofMegabytes(16);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
     private static final Pattern SHELL_SYNTAX = Pattern.compile("[~$].*|.*\\$\\{.*");
@@ -48,14 +48,14 @@ final class SettingsReader {
      * Returns the validated settings.
      *
      * @param serverAddress the address on which the API listens
-     * @param knowsClients whether the API requests client certificates
+     * @param clientAuth whether the API requests client certificates
      */
-    NodeSettings read(String serverAddress, boolean knowsClients) {
-        String cluster = name("concordat.cluster-id", properties.clusterId());
-        RaftMembers.Found raft = new RaftMembers(properties, loopback).read();
+    NodeSettings read(String serverAddress, boolean clientAuth) {
+        String cluster = requireValidName("concordat.cluster-id", properties.clusterId());
+        RaftMembers.InitialMembers raft = new RaftMembers(properties, loopback).read();
         AccessSettings access = new AccessSettings(properties.security());
-        AccessRules rules = access.rules(knowsClients);
-        checkReach(serverAddress, rules);
+        AccessRules rules = access.rules(clientAuth);
+        requireAuthenticationIfExposed(serverAddress, rules);
         return new NodeSettings(
                 raft.node(),
                 cluster,
@@ -63,24 +63,24 @@ final class SettingsReader {
                 minFree(),
                 url(),
                 raft.members(),
-                within(
+                requireInRange(
                         "concordat.raft.election-timeout",
                         properties.raft().electionTimeout(),
-                        SHORTEST_ELECTION,
-                        LONGEST_ELECTION),
-                raft.joins(),
+                        MIN_ELECTION_TIMEOUT,
+                        MAX_ELECTION_TIMEOUT),
+                raft.joining(),
                 policy(),
                 maxLockTtl(),
-                within("concordat.await-limit", properties.awaitLimit(), Duration.ZERO, LONGEST_AWAIT),
+                requireInRange("concordat.await-limit", properties.awaitLimit(), Duration.ZERO, MAX_AWAIT_LIMIT),
                 allowedUrls(),
                 rules,
                 access.rateLimit(),
                 access.participantToken());
     }
 
-    static String name(String property, String value) {
+    static String requireValidName(String property, String value) {
         if (!NAME.matcher(value).matches()) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     property,
                     "'" + value + "' is not a name",
                     "Use 1 to 63 letters, digits, hyphens and underscores, the first one a letter or a digit");
@@ -94,26 +94,26 @@ final class SettingsReader {
                 return literalPath(properties.dataDir()).toAbsolutePath().normalize();
             }
         } catch (InvalidPathException malformed) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.data-dir", "it is not a path: " + malformed.getReason(), "Name a directory");
         }
-        throw new ConfigurationFault("concordat.data-dir", "it is empty", "Name a directory");
+        throw new InvalidConfigurationException("concordat.data-dir", "it is empty", "Name a directory");
     }
 
     /** An existing directory with such a name holds the log of an older version, so the node must keep using it. */
-    private static Path literalPath(String written) {
-        Path path = Path.of(written);
-        if (!SHELL_SYNTAX.matcher(written).matches()) {
+    private static Path literalPath(String configured) {
+        Path path = Path.of(configured);
+        if (!SHELL_SYNTAX.matcher(configured).matches()) {
             return path;
         }
         if (!Files.isDirectory(path)) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.data-dir",
-                    "'" + written + "' would create a directory with that literal name, " + path.toAbsolutePath(),
+                    "'" + configured + "' would create a directory with that literal name, " + path.toAbsolutePath(),
                     "Write an absolute path, ~/name, or ${NAME} for an environment variable that is set");
         }
         LOGGER.atWarn()
-                .addKeyValue("written", written)
+                .addKeyValue("written", configured)
                 .addKeyValue("directory", path.toAbsolutePath())
                 .log("concordat.data-dir is taken literally, because that directory exists; to change this, stop the"
                         + " node and move the directory");
@@ -122,11 +122,11 @@ final class SettingsReader {
 
     private long minFree() {
         DataSize minFree = properties.disk().minFree();
-        if (minFree.compareTo(LEAST_FREE) < 0) {
-            throw new ConfigurationFault(
-                    NodeVitals.FLOOR_PROPERTY,
+        if (minFree.compareTo(MIN_FREE_SPACE) < 0) {
+            throw new InvalidConfigurationException(
+                    NodeVitals.MIN_FREE_PROPERTY,
                     minFree + " would not leave enough space to complete in-flight transactions",
-                    "Choose at least " + LEAST_FREE.toMegabytes() + "MB");
+                    "Choose at least " + MIN_FREE_SPACE.toMegabytes() + "MB");
         }
         return minFree.toBytes();
     }
@@ -146,7 +146,7 @@ final class SettingsReader {
         } catch (IllegalArgumentException malformed) {
             // Reported below.
         }
-        throw new ConfigurationFault(
+        throw new InvalidConfigurationException(
                 "concordat.url",
                 "'" + url + "' is not an address",
                 "Write http://host:port, as clients reach this node");
@@ -155,16 +155,16 @@ final class SettingsReader {
     private Duration maxLockTtl() {
         return properties.maxLockTtl() == null
                 ? Collections.max(List.of(DEFAULT_LOCK_TTL, properties.maxLifetime()))
-                : within("concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), LONGEST);
+                : requireInRange("concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), MAX_DURATION);
     }
 
     private Policy policy() {
-        Duration lifetime = within("concordat.max-lifetime", properties.maxLifetime(), Duration.ofSeconds(1), LONGEST);
+        Duration lifetime = requireInRange("concordat.max-lifetime", properties.maxLifetime(), Duration.ofSeconds(1), MAX_DURATION);
         Duration retention = properties.outcomeRetention() == null
                 ? lifetime
-                : within("concordat.outcome-retention", properties.outcomeRetention(), Duration.ofSeconds(1), LONGEST);
+                : requireInRange("concordat.outcome-retention", properties.outcomeRetention(), Duration.ofSeconds(1), MAX_DURATION);
         if (retention.compareTo(lifetime) < 0) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.outcome-retention",
                     retention + " is shorter than concordat.max-lifetime (" + lifetime
                             + "), so an outcome could be forgotten while its transaction can still be queried",
@@ -173,10 +173,10 @@ final class SettingsReader {
         return new Policy(lifetime, retention);
     }
 
-    private static Duration within(String property, Duration value, Duration shortest, Duration longest) {
-        if (value.compareTo(shortest) < 0 || value.compareTo(longest) > 0) {
-            throw new ConfigurationFault(
-                    property, value + " is out of range", "Choose a duration from " + shortest + " to " + longest);
+    private static Duration requireInRange(String property, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new InvalidConfigurationException(
+                    property, value + " is out of range", "Choose a duration from " + min + " to " + max);
         }
         return value;
     }
@@ -186,16 +186,16 @@ final class SettingsReader {
         try {
             return entries == null ? AllowedUrls.defaults() : AllowedUrls.of(entries);
         } catch (IllegalArgumentException malformed) {
-            throw new ConfigurationFault(
+            throw new InvalidConfigurationException(
                     "concordat.participants.allowed-urls",
                     "an entry is not usable",
                     String.valueOf(malformed.getMessage()));
         }
     }
 
-    private void checkReach(String serverAddress, AccessRules rules) {
-        if (!rules.asksWhoItIs() && !loopback.isLoopback(serverAddress)) {
-            throw new ConfigurationFault(
+    private void requireAuthenticationIfExposed(String serverAddress, AccessRules rules) {
+        if (!rules.requiresAuthentication() && !loopback.isLoopback(serverAddress)) {
+            throw new InvalidConfigurationException(
                     "server.address",
                     "'" + serverAddress
                             + "' can be reached from other machines, and neither concordat.security.token-file nor"

@@ -21,23 +21,23 @@ class ConsoleFiles implements WebMvcConfigurer {
 
     private static final String LIT = "lit-html";
 
-    private final Map<String, String> tags = new ConcurrentHashMap<>();
+    private final Map<String, String> etags = new ConcurrentHashMap<>();
 
     @Override
     public void addResourceHandlers(ResourceHandlerRegistry registry) {
-        asCurrent(registry.addResourceHandler("/console/assets/**").addResourceLocations("classpath:/console/"));
-        asCurrent(registry.addResourceHandler("/console/lit/**")
+        requireRevalidation(registry.addResourceHandler("/console/assets/**").addResourceLocations("classpath:/console/"));
+        requireRevalidation(registry.addResourceHandler("/console/lit/**")
                 .addResourceLocations("classpath:/META-INF/resources/webjars/lit-html/"
                         + new WebJarVersionLocator().version(LIT) + "/"));
     }
 
-    private void asCurrent(ResourceHandlerRegistration files) {
+    private void requireRevalidation(ResourceHandlerRegistration files) {
         files.setCacheControl(CacheControl.noCache())
                 .setUseLastModified(false)
-                .setEtagGenerator(file -> tags.computeIfAbsent(file.getDescription(), name -> tag(file)));
+                .setEtagGenerator(file -> etags.computeIfAbsent(file.getDescription(), name -> etag(file)));
     }
 
-    private static String tag(Resource file) {
+    private static String etag(Resource file) {
         try {
             return '"' + DigestUtils.md5DigestAsHex(file.getContentAsByteArray()) + '"';
         } catch (IOException e) {

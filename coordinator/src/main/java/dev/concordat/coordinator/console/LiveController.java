@@ -29,7 +29,7 @@ final class LiveController {
     /**
      * The maximum duration of a stream. The browser then reconnects with its token, so revoked access ends the feed.
      */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX_STREAM_DURATION = Duration.ofMinutes(5);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LiveController.class);
 
@@ -60,7 +60,7 @@ final class LiveController {
     @AllowedTo(Role.VIEWER)
     void live(HttpServletRequest request, HttpServletResponse response) throws InterruptedException {
         Caller caller = Callers.of(request);
-        if (!feed.enter()) {
+        if (!feed.tryAddViewer()) {
             throw Problem.OVERLOADED.because(LiveFeed.MAX_VIEWERS
                     + " viewers have the console open at this node: use another node's, or close one of them.");
         }
@@ -70,33 +70,33 @@ final class LiveController {
             send(
                     response.getOutputStream(),
                     new Viewer(caller.name(), caller.isOperator(), settings.history(), settings.traceUrl()));
-        } catch (IOException gone) {
-            LOGGER.atTrace().setCause(gone).log("A console viewer disconnected");
+        } catch (IOException disconnected) {
+            LOGGER.atTrace().setCause(disconnected).log("A console viewer disconnected");
         } finally {
-            feed.leave();
+            feed.removeViewer();
         }
     }
 
     private void send(OutputStream out, Viewer viewer) throws IOException, InterruptedException {
-        Instant end = clock.instant().plus(LONGEST);
-        event(out, "viewer", mapper.writeValueAsString(viewer));
-        event(out, "past", feed.past());
-        long seen = 0;
-        while (clock.instant().isBefore(end)) {
-            Frame frame = feed.after(seen);
-            if (frame == null) {
+        Instant deadline = clock.instant().plus(MAX_STREAM_DURATION);
+        writeEvent(out, "viewer", mapper.writeValueAsString(viewer));
+        writeEvent(out, "past", feed.recentStatsJson());
+        long lastFrame = 0;
+        while (clock.instant().isBefore(deadline)) {
+            FeedFrame feedFrame = feed.awaitFrameAfter(lastFrame);
+            if (feedFrame == null) {
                 return;
             }
-            if (frame.stuckSince() > seen) {
-                event(out, "stuck", frame.stuck());
+            if (feedFrame.stuckSince() > lastFrame) {
+                writeEvent(out, "stuck", feedFrame.stuck());
             }
-            event(out, "pulse", frame.pulse());
+            writeEvent(out, "pulse", feedFrame.status());
             out.flush();
-            seen = frame.number();
+            lastFrame = feedFrame.number();
         }
     }
 
-    private static void event(OutputStream out, String name, String json) throws IOException {
+    private static void writeEvent(OutputStream out, String name, String json) throws IOException {
         out.write(("event: " + name + "\ndata: " + json + "\n\n").getBytes(StandardCharsets.UTF_8));
     }
 }

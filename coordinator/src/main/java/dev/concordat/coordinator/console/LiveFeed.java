@@ -34,9 +34,9 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
      * The number of unfinished transactions above which a full scan takes more than a few milliseconds and runs less
      * often.
      */
-    private static final int MANY = 10_000;
+    private static final int LARGE_BACKLOG = 10_000;
 
-    private static final int FRAMES_FOR_MANY = 5;
+    private static final int FRAMES_PER_LARGE_SCAN = 5;
 
     private static final int UNDECIDED_SHOWN = 10;
 
@@ -44,13 +44,13 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
     private final UndecidedBranches undecided;
     private final InstantSource clock;
     private final JsonMapper mapper;
-    private final Tally tally = new Tally();
+    private final ThroughputCounter throughputCounter = new ThroughputCounter();
     private final Loop loop;
 
-    private Frame latest = Frame.NONE;
+    private FeedFrame latest = FeedFrame.NONE;
     private int viewers;
     private boolean closed;
-    private @Nullable Backlog backlog;
+    private @Nullable InFlightSummary inFlightSummary;
 
     LiveFeed(
             ReplicatedLog log,
@@ -67,39 +67,39 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {
-                tally.count(completed.transaction());
+                throughputCounter.record(completed.transaction());
             }
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {}
+    public void onLeaderReady(CoordinatorState state) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 
     private void tick() throws InterruptedException {
         Thread.sleep(PERIOD);
-        Second second =
-                tally.roll(clock.instant(), log.applied().table().unfinished().size());
-        if (isWatched()) {
-            publish(second);
+        SecondStats secondStats =
+                throughputCounter.roll(clock.instant(), log.applied().table().unfinished().size());
+        if (hasViewers()) {
+            publish(secondStats);
         }
     }
 
-    private void publish(Second second) {
+    private void publish(SecondStats secondStats) {
         LogStatus status = log.status();
         CoordinatorState state = log.applied();
         Instant now = clock.instant();
-        Backlog seen = look(state, now);
-        String pulse = mapper.writeValueAsString(
-                Pulse.of(now, status, seen, state.table().size(), second));
-        String stuck = mapper.writeValueAsString(new StuckEvent(seen.stuck(), undecided.list(UNDECIDED_SHOWN)));
+        InFlightSummary summary = summarize(state, now);
+        String statusJson = mapper.writeValueAsString(
+                NodeStatus.of(now, status, summary, state.table().size(), secondStats));
+        String stuck = mapper.writeValueAsString(new StuckEvent(summary.stuck(), undecided.list(UNDECIDED_SHOWN)));
         synchronized (this) {
-            latest = latest.next(pulse, stuck);
+            latest = latest.next(statusJson, stuck);
             notifyAll();
         }
     }
@@ -109,25 +109,25 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
      *
      * @param inquired transactions with prepared branches and no decision
      */
-    record StuckEvent(@JsonUnwrapped Stuck stuck, UndecidedBranches.UndecidedList inquired) {}
+    record StuckEvent(@JsonUnwrapped StuckTransactions stuck, UndecidedBranches.UndecidedList inquired) {}
 
     /** Called by the loop, and for the first viewer. */
-    private synchronized Backlog look(CoordinatorState state, Instant now) {
-        Backlog before = backlog;
-        boolean many = state.table().unfinished().size() > MANY;
-        if (before == null || !many || latest.number() % FRAMES_FOR_MANY == 0) {
-            before = Backlog.of(state, now);
-            backlog = before;
+    private synchronized InFlightSummary summarize(CoordinatorState state, Instant now) {
+        InFlightSummary current = inFlightSummary;
+        boolean large = state.table().unfinished().size() > LARGE_BACKLOG;
+        if (current == null || !large || latest.number() % FRAMES_PER_LARGE_SCAN == 0) {
+            current = InFlightSummary.of(state, now);
+            inFlightSummary = current;
         }
-        return before;
+        return current;
     }
 
-    private synchronized boolean isWatched() {
+    private synchronized boolean hasViewers() {
         return viewers > 0;
     }
 
-    /** Admits a viewer unless the limit is reached. After a true result, the caller must call {@link #leave}. */
-    boolean enter() {
+    /** Admits a viewer unless the limit is reached. After a true result, the caller must call {@link #removeViewer}. */
+    boolean tryAddViewer() {
         boolean first;
         synchronized (this) {
             if (closed || viewers >= MAX_VIEWERS) {
@@ -136,23 +136,23 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
             first = viewers++ == 0;
         }
         if (first) {
-            publish(tally.last());
+            publish(throughputCounter.last());
         }
         return true;
     }
 
-    synchronized void leave() {
+    synchronized void removeViewer() {
         viewers--;
     }
 
     /** Returns the statistics of the recent seconds as JSON. */
-    String past() {
-        return mapper.writeValueAsString(tally.past());
+    String recentStatsJson() {
+        return mapper.writeValueAsString(throughputCounter.history());
     }
 
-    /** Waits for a frame after {@code seen} and returns the newest; null when the node stops. */
-    synchronized @Nullable Frame after(long seen) throws InterruptedException {
-        while (!closed && latest.number() <= seen) {
+    /** Waits for a frame after {@code lastFrame} and returns the newest; null when the node stops. */
+    synchronized @Nullable FeedFrame awaitFrameAfter(long lastFrame) throws InterruptedException {
+        while (!closed && latest.number() <= lastFrame) {
             wait();
         }
         return closed ? null : latest;

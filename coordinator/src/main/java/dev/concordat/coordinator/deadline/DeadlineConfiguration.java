@@ -19,6 +19,6 @@ class DeadlineConfiguration {
 
     @Bean(destroyMethod = "close")
     Ticker deadlineTicker(DeadlineWatch watch, DeadlineSettings settings) {
-        return new Ticker(watch::look, settings.interval());
+        return new Ticker(watch::check, settings.interval());
     }
 }

@@ -21,16 +21,16 @@ import java.util.function.LongSupplier;
 final class DeadlineWatch implements AppliedListener {
 
     /** Maximum number of aborts proposed per check, the most overdue first. The rest follow in later checks. */
-    static final int MAX_AT_ONCE = 256;
+    static final int MAX_ABORTS_PER_CHECK = 256;
 
     private final Proposer proposer;
     private final InstantSource clock;
     private final LongSupplier nanos;
     private final DeadlineSettings settings;
-    private final Set<TransactionId> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<TransactionId> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean advancing = new AtomicBoolean();
     private volatile CoordinatorState latest = CoordinatorState.empty();
-    private volatile boolean leads;
+    private volatile boolean isLeader;
     private volatile long lastApplied;
 
     /**
@@ -46,30 +46,30 @@ final class DeadlineWatch implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         latest = after;
         lastApplied = nanos.getAsLong();
     }
 
     @Override
-    public void leading(CoordinatorState state) {
+    public void onLeaderReady(CoordinatorState state) {
         latest = state;
         lastApplied = nanos.getAsLong();
-        leads = true;
+        isLeader = true;
     }
 
     @Override
-    public void notLeading() {
-        leads = false;
+    public void onNotLeader() {
+        isLeader = false;
     }
 
     /** Runs one check. Never blocks. */
-    void look() {
-        if (!leads) {
+    void check() {
+        if (!isLeader) {
             return;
         }
         LogTime now = new LogTime(clock.millis());
-        latest.expiredAt(now, MAX_AT_ONCE).stream().filter(underWay::add).forEach(this::expire);
+        latest.expiredAt(now, MAX_ABORTS_PER_CHECK).stream().filter(inFlight::add).forEach(this::expire);
         boolean idle = nanos.getAsLong() - lastApplied >= settings.idle().toNanos();
         if ((idle || latest.locks().isDue(now)) && advancing.compareAndSet(false, true)) {
             propose(new Command.AdvanceTime(), () -> advancing.set(false));
@@ -78,22 +78,22 @@ final class DeadlineWatch implements AppliedListener {
 
     /** Whether no proposal is in flight. */
     boolean isIdle() {
-        return underWay.isEmpty() && !advancing.get();
+        return inFlight.isEmpty() && !advancing.get();
     }
 
     private void expire(TransactionId id) {
-        propose(new Command.AbortIfExpired(id), () -> underWay.remove(id));
+        propose(new Command.AbortIfExpired(id), () -> inFlight.remove(id));
     }
 
     /**
-     * Runs {@code whenOver} even if the submission throws, or the command would stay marked as in flight and never be
+     * Runs {@code onCompletion} even if the submission throws, or the command would stay marked as in flight and never be
      * proposed again.
      */
-    private void propose(Command command, Runnable whenOver) {
+    private void propose(Command command, Runnable onCompletion) {
         try {
-            var unused = proposer.submit(command).whenComplete((reply, failure) -> whenOver.run());
+            var unused = proposer.submit(command).whenComplete((reply, failure) -> onCompletion.run());
         } catch (RuntimeException | Error notSubmitted) {
-            whenOver.run();
+            onCompletion.run();
             throw notSubmitted;
         }
     }

@@ -18,8 +18,8 @@ record Cycle(List<WaitEdge> edges) {
     /** Whether all waits existed at one moment. Reports of different moments can show a cycle that never existed. */
     boolean isConfirmed() {
         return !edges.stream()
-                .map(WaitEdge::seen)
-                .reduce(Sighting::and)
+                .map(WaitEdge::observed)
+                .reduce(ObservedInterval::intersect)
                 .orElseThrow()
                 .isEmpty();
     }

@@ -33,16 +33,16 @@ class DeadlockConfiguration {
                 UUID.randomUUID().toString(),
                 access.hasPrincipals());
         feed.subscribe(detector);
-        FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::broken)
+        FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::brokenCount)
                 .description(CoordinatorMetric.DEADLOCKS.description())
                 .register(meters);
         return detector;
     }
 
     @Bean
-    LeaderDeadlocks leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
+    DeadlockRelay leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
         LeaderRelay relay = shared.of(SharedRelay.Topic.DEADLOCKS);
-        LeaderDeadlocks leader = new LeaderDeadlocks(detector, relay);
+        DeadlockRelay leader = new DeadlockRelay(detector, relay);
         relay.serve(leader::serve);
         return leader;
     }

@@ -23,9 +23,9 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Locks")
 final class DeadlockController {
 
-    private final LeaderDeadlocks leader;
+    private final DeadlockRelay leader;
 
-    DeadlockController(LeaderDeadlocks leader) {
+    DeadlockController(DeadlockRelay leader) {
         this.leader = leader;
     }
 
@@ -38,13 +38,13 @@ final class DeadlockController {
                     "Repeat the report at least every 500 ms while there are waits. Cancel the statements of the victims in the response.")
     @ApiResponse(responseCode = "200", description = "the deadlocks whose victims have a wait in this report")
     WaitsResponse report(@RequestBody WaitsRequest request, HttpServletRequest http) {
-        if (!Callers.of(http).speaksFor(request.participant())) {
+        if (!Callers.of(http).mayActAs(request.participant())) {
             throw Problem.FORBIDDEN.because(
                     "A participant may report only its own waits: send the token or certificate that has its name.");
         }
-        DeadlockDetector.Findings found = send(request);
+        DeadlockDetector.Findings findings = send(request);
         return new WaitsResponse(
-                found.deadlocks().stream().map(DeadlockView::victim).toList(), found.deadlocks(), found.receipt());
+                findings.deadlocks().stream().map(DeadlockView::victim).toList(), findings.deadlocks(), findings.receipt());
     }
 
     @GetMapping("/v1/deadlocks")
@@ -59,7 +59,7 @@ final class DeadlockController {
     }
 
     private DeadlockDetector.Findings send(@Nullable WaitsRequest report) {
-        return leader.send(new LeaderDeadlocks.Relayed(report))
+        return leader.send(new DeadlockRelay.RelayedRequest(report))
                 .orElseThrow(() ->
                         Problem.UNAVAILABLE.because("No leader that detects deadlocks could be reached: try again."));
     }

@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
 final class DeadlockDetector implements AppliedListener {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadlockDetector.class);
-    private static final int RECENT = 100;
+    private static final int MAX_RECENT = 100;
 
     /** What precedes the cycle in the timeline of a victim. */
-    private static final String LOGGED_CYCLE = AbortReason.DEADLOCK.wireName() + ": ";
+    private static final String CYCLE_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
 
     /** Longer than a victim's instances need to report again. */
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
@@ -66,23 +66,23 @@ final class DeadlockDetector implements AppliedListener {
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Held during a round of detection, so that one victim is chosen at a time. */
-    private final ReentrantLock round = new ReentrantLock();
+    private final ReentrantLock roundLock = new ReentrantLock();
 
     private final WaitGraph graph;
-    private final Map<Notified, Notice> victims = new LinkedHashMap<>();
+    private final Map<VictimKey, VictimNotice> victims = new LinkedHashMap<>();
     private final Deque<DeadlockView> recent = new ArrayDeque<>();
-    private final AtomicLong broken = new AtomicLong();
-    private volatile boolean leads;
+    private final AtomicLong brokenCount = new AtomicLong();
+    private volatile boolean isLeader;
 
-    /** The result of the last search, and the earliest time of the next. Guarded by {@link #round}. */
-    private List<Victim> chosen = List.of();
+    /** The result of the last search, and the earliest time of the next. Guarded by {@link #roundLock}. */
+    private List<Victim> chosenVictims = List.of();
 
     private long nextSearch;
 
     /** A victim, and the one participant that may learn of it; null for all. */
-    private record Notified(String transaction, @Nullable String participant) {}
+    private record VictimKey(String transaction, @Nullable String participant) {}
 
-    private record Notice(DeadlockView deadlock, long nanos) {}
+    private record VictimNotice(DeadlockView deadlock, long nanos) {}
 
     /** Deadlocks, and the receipt for the next report. */
     record Findings(List<DeadlockView> deadlocks, String receipt) {}
@@ -103,13 +103,13 @@ final class DeadlockDetector implements AppliedListener {
         this.hasPrincipals = hasPrincipals;
     }
 
-    boolean leads() {
-        return leads;
+    boolean isLeader() {
+        return isLeader;
     }
 
     /** Adds a report, and returns the deadlocks whose victims have a wait in it. */
     Findings report(WaitsRequest request) {
-        locked(() -> {
+        withLock(() -> {
             graph.add(request, nanos.getAsLong());
             return request;
         });
@@ -118,7 +118,7 @@ final class DeadlockDetector implements AppliedListener {
                     request.waits().stream().map(WaitsRequest.Wait::transaction).collect(Collectors.toSet());
             detect(victim -> waiters.contains(victim.id().value()));
         }
-        return locked(() -> new Findings(
+        return withLock(() -> new Findings(
                 request.waits().stream()
                         .map(WaitsRequest.Wait::transaction)
                         .distinct()
@@ -129,18 +129,18 @@ final class DeadlockDetector implements AppliedListener {
 
     /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */
     private Optional<DeadlockView> deadlockOf(String waiter, String participant) {
-        Notice known = victims.getOrDefault(new Notified(waiter, null), victims.get(new Notified(waiter, participant)));
-        if (known != null) {
-            return Optional.of(known.deadlock());
+        VictimNotice notice = victims.getOrDefault(new VictimKey(waiter, null), victims.get(new VictimKey(waiter, participant)));
+        if (notice != null) {
+            return Optional.of(notice.deadlock());
         }
         return state.get().table().find(new TransactionId(waiter)) instanceof Decided decided
                 ? decided.timeline().events().stream()
                         .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
                         .flatMap(event -> Stream.ofNullable(event.detail()))
-                        .filter(detail -> detail.startsWith(LOGGED_CYCLE))
+                        .filter(detail -> detail.startsWith(CYCLE_PREFIX))
                         .map(detail -> new DeadlockView(
                                 waiter,
-                                detail.substring(LOGGED_CYCLE.length()),
+                                detail.substring(CYCLE_PREFIX.length()),
                                 decided.decidedAt().instant()))
                         .findFirst()
                 : Optional.empty();
@@ -148,38 +148,38 @@ final class DeadlockDetector implements AppliedListener {
 
     /** Returns the latest deadlocks that this node has broken, newest first. */
     Findings recent() {
-        return locked(() -> new Findings(List.copyOf(recent), graph.receipt()));
+        return withLock(() -> new Findings(List.copyOf(recent), graph.receipt()));
     }
 
-    long broken() {
-        return broken.get();
+    long brokenCount() {
+        return brokenCount.get();
     }
 
     /** Breaks the cycles whose victims wait for a transaction lock, and so learn of their abort from the log. */
     void detect() {
-        detect(victim -> victim.onlyAt() == null && state.get().locks().isWaiting(victim.id()));
+        detect(victim -> victim.cancellingParticipant() == null && state.get().locks().isWaiting(victim.id()));
     }
 
     /**
      * Aborts one victim of each confirmed cycle. Returns immediately if another thread is doing that.
      *
-     * @param learnsNow selects the victims that learn of their abort immediately. Any other might get its database lock
+     * @param notifiedImmediately selects the victims that learn of their abort immediately. Any other might get its database lock
      *     first, and prepare a branch that the abort does not list; it is aborted with its own next report
      */
-    private void detect(Predicate<Victim> learnsNow) {
-        if (!leads || !round.tryLock()) {
+    private void detect(Predicate<Victim> notifiedImmediately) {
+        if (!isLeader || !roundLock.tryLock()) {
             return;
         }
         try {
             long start = nanos.getAsLong();
             if (start - nextSearch >= 0) {
-                chosen = locked(this::search);
+                chosenVictims = withLock(this::search);
                 long end = nanos.getAsLong();
                 nextSearch = end + PAUSE_FACTOR * (end - start);
             }
-            abortAll(chosen.stream().filter(learnsNow).toList());
+            abortAll(chosenVictims.stream().filter(notifiedImmediately).toList());
         } finally {
-            round.unlock();
+            roundLock.unlock();
         }
     }
 
@@ -195,11 +195,11 @@ final class DeadlockDetector implements AppliedListener {
     private boolean isEnding(WaitEdge edge) {
         return isEnding(edge.waiter())
                 || isEnding(edge.holder())
-                || victims.containsKey(new Notified(edge.waiter().value(), edge.reporter()));
+                || victims.containsKey(new VictimKey(edge.waiter().value(), edge.reporter()));
     }
 
     private boolean isEnding(TransactionId id) {
-        return victims.containsKey(new Notified(id.value(), null))
+        return victims.containsKey(new VictimKey(id.value(), null))
                 || state.get().table().find(id) instanceof Decided;
     }
 
@@ -207,9 +207,9 @@ final class DeadlockDetector implements AppliedListener {
         if (due.isEmpty()) {
             return;
         }
-        Map<String, Map<BranchId, BranchSpec>> blocking = locked(graph::blockingBranches);
+        Map<String, Map<BranchId, BranchSpec>> blocking = withLock(graph::blockingBranches);
         for (Victim victim : due) {
-            if (locked(() -> victim.cycle().edges().stream().noneMatch(this::isEnding))) {
+            if (withLock(() -> victim.cycle().edges().stream().noneMatch(this::isEnding))) {
                 abortVictim(
                         victim,
                         blocking.getOrDefault(victim.id().value(), Map.of()).values());
@@ -219,30 +219,30 @@ final class DeadlockDetector implements AppliedListener {
 
     private void abortVictim(Victim victim, Collection<BranchSpec> blocking) {
         DeadlockView deadlock = new DeadlockView(victim.id().value(), victim.describe(), clock.instant());
-        DeadlockView shown = hasPrincipals
+        DeadlockView redacted = hasPrincipals
                 ? new DeadlockView(deadlock.victim(), victim.describeWithoutOtherIds(), deadlock.at())
                 : deadlock;
         // Only its own cluster may decide a transaction. Without an entry, the failed statement makes the initiator
         // abort.
-        if (victim.onlyAt() == null
+        if (victim.cancellingParticipant() == null
                 && !victim.edge().isForeign()
                 && state.get().nodes().level() >= FeatureLevels.neededByLocks()) {
             abort(
                     victim.id(),
-                    shown.cycle(),
+                    redacted.cycle(),
                     blocking.stream().limit(Limits.MAX_BRANCHES).toList());
         }
-        broken.incrementAndGet();
+        brokenCount.incrementAndGet();
         LOGGER.atWarn()
                 .addKeyValue("victim", deadlock.victim())
                 .addKeyValue("cycle", deadlock.cycle())
                 .log("Aborted a transaction to break a deadlock");
-        locked(() -> {
+        withLock(() -> {
             recent.addFirst(deadlock);
-            if (recent.size() > RECENT) {
+            if (recent.size() > MAX_RECENT) {
                 recent.removeLast();
             }
-            return victims.put(new Notified(deadlock.victim(), victim.onlyAt()), new Notice(shown, nanos.getAsLong()))
+            return victims.put(new VictimKey(deadlock.victim(), victim.cancellingParticipant()), new VictimNotice(redacted, nanos.getAsLong()))
                     == null;
         });
     }
@@ -255,7 +255,7 @@ final class DeadlockDetector implements AppliedListener {
         }
     }
 
-    private <T> T locked(Supplier<T> work) {
+    private <T> T withLock(Supplier<T> work) {
         lock.lock();
         try {
             return work.get();
@@ -265,15 +265,15 @@ final class DeadlockDetector implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {}
+    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
-    public void leading(CoordinatorState applied) {
-        leads = true;
+    public void onLeaderReady(CoordinatorState applied) {
+        isLeader = true;
     }
 
     @Override
-    public void notLeading() {
-        leads = false;
+    public void onNotLeader() {
+        isLeader = false;
     }
 }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The transaction that gives way in a cycle.
  *
  * @param edge its wait
- * @param onlyAt the participant that alone learns of the choice, and cancels its own statement so that the initiator
+ * @param cancellingParticipant the participant that alone learns of the choice, and cancels its own statement so that the initiator
  *     aborts; null if the coordinator may abort the transaction
  */
-record Victim(Cycle cycle, WaitEdge edge, @Nullable String onlyAt) {
+record Victim(Cycle cycle, WaitEdge edge, @Nullable String cancellingParticipant) {
 
     /** The creation time and 20 random bits, which are enough to find a transaction in logs. */
     private static final int SHOWN_CHARACTERS = 14;

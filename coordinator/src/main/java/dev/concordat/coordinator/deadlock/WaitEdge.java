@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param resource what it waits for and where, for people
  * @param reporter the participant that reported the wait; null for a transaction lock
  * @param isForeign whether the waiter belongs to another cluster
- * @param seen when it existed
+ * @param observed when it existed
  */
 record WaitEdge(
         Vertex from,
@@ -19,7 +19,7 @@ record WaitEdge(
         Supplier<String> resource,
         @Nullable String reporter,
         boolean isForeign,
-        Sighting seen) {
+        ObservedInterval observed) {
 
     TransactionId waiter() {
         return from.transaction();

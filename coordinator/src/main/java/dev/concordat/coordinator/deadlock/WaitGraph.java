@@ -38,7 +38,7 @@ final class WaitGraph {
     private static final int MAX_SOURCES = 10_000;
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
-    private final Map<String, Report> reports = new LinkedHashMap<>();
+    private final Map<String, SourceReport> reports = new LinkedHashMap<>();
     private Map<LockWait, Long> lockWaits = Map.of();
     private final String receiptPrefix;
     private long sequence;
@@ -53,7 +53,7 @@ final class WaitGraph {
      *
      * @param observedAfter a sequence number that had been reached before the items were observed
      */
-    private record Report(
+    private record SourceReport(
             String participant,
             Map<Wait, Long> waits,
             Map<Hold, Long> holds,
@@ -61,13 +61,13 @@ final class WaitGraph {
             long latest,
             long nanos) {}
 
-    private record Holder(TransactionId transaction, Sighting seen) {}
+    private record Holder(TransactionId transaction, ObservedInterval observed) {}
 
     /** Replaces the previous report of the same source. */
     void add(WaitsRequest request, long nanos) {
         expire(nanos);
         String source = request.participant() + "/" + request.instance();
-        Report before = reports.remove(source);
+        SourceReport previous = reports.remove(source);
         if (reports.size() >= MAX_SOURCES
                 || (request.waits().isEmpty() && request.holds().isEmpty())) {
             return;
@@ -75,11 +75,11 @@ final class WaitGraph {
         sequence++;
         reports.put(
                 source,
-                new Report(
+                new SourceReport(
                         request.participant(),
-                        since(request.waits(), before == null ? Map.of() : before.waits()),
-                        since(request.holds(), before == null ? Map.of() : before.holds()),
-                        observedAfter(request.after(), before),
+                        firstReported(request.waits(), previous == null ? Map.of() : previous.waits()),
+                        firstReported(request.holds(), previous == null ? Map.of() : previous.holds()),
+                        observedAfter(request.after(), previous),
                         sequence,
                         nanos));
     }
@@ -89,23 +89,23 @@ final class WaitGraph {
         return receiptPrefix + sequence;
     }
 
-    private long observedAfter(@Nullable String receipt, @Nullable Report before) {
+    private long observedAfter(@Nullable String receipt, @Nullable SourceReport previous) {
         if (receipt == null) {
-            return before == null ? 0 : before.latest();
+            return previous == null ? 0 : previous.latest();
         }
         String number = receipt.startsWith(receiptPrefix) ? receipt.substring(receiptPrefix.length()) : "";
         return NUMBER.matcher(number).matches() ? Math.min(sequence, Long.parseLong(number)) : 0;
     }
 
-    private <T> Map<T, Long> since(List<T> items, Map<T, Long> before) {
+    private <T> Map<T, Long> firstReported(List<T> items, Map<T, Long> previous) {
         Map<T, Long> first = new LinkedHashMap<>();
-        items.forEach(item -> first.put(item, before.getOrDefault(item, sequence)));
+        items.forEach(item -> first.put(item, previous.getOrDefault(item, sequence)));
         return first;
     }
 
     private void expire(long nanos) {
         // Reports are in the order of arrival.
-        Iterator<Report> oldest = reports.values().iterator();
+        Iterator<SourceReport> oldest = reports.values().iterator();
         while (oldest.hasNext() && nanos - oldest.next().nanos() > MAX_AGE.toNanos()) {
             oldest.remove();
         }
@@ -123,20 +123,20 @@ final class WaitGraph {
         sequence++;
         List<WaitEdge> edges = new ArrayList<>();
         Map<String, Holder> sessions = sessions();
-        reports.values().forEach(report -> report.waits()
-                .forEach((wait, from) -> edge(report, wait, new Sighting(from, report.observedAfter()), sessions)
+        reports.values().forEach(sourceReport -> sourceReport.waits()
+                .forEach((wait, from) -> edge(sourceReport, wait, new ObservedInterval(from, sourceReport.observedAfter()), sessions)
                         .ifPresent(edges::add)));
         Set<TransactionId> reported = edges.stream()
                 .flatMap(edge -> Stream.of(edge.waiter(), edge.holder()))
                 .collect(Collectors.toCollection(TreeSet::new));
-        lockWaits = since(locks.apply(reported), lockWaits);
+        lockWaits = firstReported(locks.apply(reported), lockWaits);
         lockWaits.forEach((wait, from) -> edges.add(new WaitEdge(
                 wait.waiter(),
                 wait.blocker(),
                 () -> "the lock '" + wait.lock() + "'",
                 null,
                 false,
-                new Sighting(from, sequence))));
+                new ObservedInterval(from, sequence))));
         edges.removeIf(edge -> edge.from().equals(edge.to()) || isEnding.test(edge));
         return new CycleSearch(edges)
                 .cycles().stream().filter(Cycle::isConfirmed).toList();
@@ -144,28 +144,28 @@ final class WaitGraph {
 
     private Map<String, Holder> sessions() {
         Map<String, Holder> sessions = new HashMap<>();
-        reports.values().forEach(report -> report.holds()
+        reports.values().forEach(sourceReport -> sourceReport.holds()
                 .forEach((hold, from) -> sessions.put(
                         hold.server() + "/" + hold.pid(),
                         new Holder(
-                                new TransactionId(hold.transaction()), new Sighting(from, report.observedAfter())))));
+                                new TransactionId(hold.transaction()), new ObservedInterval(from, sourceReport.observedAfter())))));
         return sessions;
     }
 
-    private static Optional<WaitEdge> edge(Report report, Wait wait, Sighting seen, Map<String, Holder> sessions) {
+    private static Optional<WaitEdge> edge(SourceReport sourceReport, Wait wait, ObservedInterval observed, Map<String, Holder> sessions) {
         String prepared = wait.holder().transaction();
         Holder blocking = prepared != null
-                ? new Holder(new TransactionId(prepared), seen)
+                ? new Holder(new TransactionId(prepared), observed)
                 : sessions.get(wait.holder().server() + "/" + wait.holder().pid());
         return Optional.ofNullable(blocking)
                 .map(holder -> new WaitEdge(
                         Vertex.of(new TransactionId(wait.transaction())),
                         Vertex.of(holder.transaction()),
                         () -> Objects.requireNonNullElse(wait.tables(), "a database lock") + " in "
-                                + report.participant(),
-                        report.participant(),
+                                + sourceReport.participant(),
+                        sourceReport.participant(),
                         wait.cluster() != null,
-                        seen.and(holder.seen())));
+                        observed.intersect(holder.observed())));
     }
 
     private static @Nullable BranchSpec prepared(WaitsRequest.Holder holder) {
@@ -179,7 +179,7 @@ final class WaitGraph {
     Map<String, Map<BranchId, BranchSpec>> blockingBranches() {
         Map<String, Map<BranchId, BranchSpec>> found = new HashMap<>();
         reports.values().stream()
-                .flatMap(report -> report.waits().keySet().stream())
+                .flatMap(sourceReport -> sourceReport.waits().keySet().stream())
                 .map(Wait::holder)
                 .forEach(holder -> {
                     BranchSpec branch = prepared(holder);

@@ -28,12 +28,12 @@ final class WaitsReader implements BodyReaders {
         return new WaitsRequest(
                 fields.value("participant", ParticipantName::new).value(),
                 fields.text("instance", Texts.MAX_NAME),
-                limited(fields.optionalList("waits", WaitsReader::waiting)),
-                limited(fields.optionalList("holds", WaitsReader::hold)),
+                requireWithinLimit(fields.optionalList("waits", WaitsReader::readWait)),
+                requireWithinLimit(fields.optionalList("holds", WaitsReader::hold)),
                 fields.optionalText("after", Texts.MAX_NAME));
     }
 
-    private static WaitsRequest.Wait waiting(JsonFields fields) {
+    private static WaitsRequest.Wait readWait(JsonFields fields) {
         return new WaitsRequest.Wait(
                 transaction(fields),
                 fields.optionalValue("branch", id -> new BranchId(id).value()),
@@ -67,7 +67,7 @@ final class WaitsReader implements BodyReaders {
         return fields.index("pid", Integer.MAX_VALUE);
     }
 
-    private static <T> List<T> limited(@Nullable List<T> items) {
+    private static <T> List<T> requireWithinLimit(@Nullable List<T> items) {
         if (items != null && items.size() > WaitsRequest.MAX_ITEMS) {
             throw Problem.TOO_LARGE.because("A report has at most " + WaitsRequest.MAX_ITEMS
                     + " waits and as many holds: leave out the newest.");

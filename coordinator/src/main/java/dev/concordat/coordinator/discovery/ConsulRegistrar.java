@@ -31,7 +31,7 @@ public final class ConsulRegistrar implements Registrar {
     }
 
     @Override
-    public void ensure(ServiceEntry entry) throws IOException, InterruptedException {
+    public void ensureRegistered(ServiceEntry entry) throws IOException, InterruptedException {
         if (registered && renew(entry)) {
             return;
         }

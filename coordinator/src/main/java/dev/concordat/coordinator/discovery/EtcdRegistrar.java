@@ -19,7 +19,7 @@ public final class EtcdRegistrar implements Registrar {
     }
 
     @Override
-    public void ensure(ServiceEntry entry) throws IOException, InterruptedException {
+    public void ensureRegistered(ServiceEntry entry) throws IOException, InterruptedException {
         if (lease == null || !etcd.keepAlive(lease)) {
             lease = etcd.grant(TTL);
         }

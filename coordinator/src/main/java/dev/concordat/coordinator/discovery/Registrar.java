@@ -11,8 +11,8 @@ public interface Registrar {
     Duration TTL = Duration.ofSeconds(10);
 
     /** Renews the entry, and creates it if the registry does not have it, for whatever reason. */
-    void ensure(ServiceEntry entry) throws IOException, InterruptedException;
+    void ensureRegistered(ServiceEntry entry) throws IOException, InterruptedException;
 
-    /** Removes the entry if it exists, and releases all resources. {@link #ensure} may be called again afterwards. */
+    /** Removes the entry if it exists, and releases all resources. {@link #ensureRegistered} may be called again afterwards. */
     void remove(ServiceEntry entry) throws IOException, InterruptedException;
 }

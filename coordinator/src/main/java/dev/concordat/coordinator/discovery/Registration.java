@@ -33,7 +33,7 @@ public final class Registration implements SmartLifecycle {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable Loop loop;
     private State state = State.ABSENT;
-    private int unready;
+    private int unreadyChecks;
 
     private enum State {
         ABSENT,
@@ -62,20 +62,20 @@ public final class Registration implements SmartLifecycle {
 
     private void step() throws InterruptedException {
         if (stopping.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-            leave();
+            deregister();
             stopped.countDown();
             Thread.sleep(interval);
         } else if (ready.getAsBoolean()) {
-            unready = 0;
+            unreadyChecks = 0;
             register();
-        } else if (++unready >= UNREADY_CHECKS) {
-            leave();
+        } else if (++unreadyChecks >= UNREADY_CHECKS) {
+            deregister();
         }
     }
 
     private void register() throws InterruptedException {
         try {
-            registrar.ensure(entry.get());
+            registrar.ensureRegistered(entry.get());
             if (state != State.REGISTERED) {
                 LOGGER.atInfo().addKeyValue("url", entry.get().url()).log("Registered in the service registry");
             }
@@ -91,7 +91,7 @@ public final class Registration implements SmartLifecycle {
         }
     }
 
-    private void leave() throws InterruptedException {
+    private void deregister() throws InterruptedException {
         if (state == State.ABSENT) {
             return;
         }

@@ -55,9 +55,9 @@ public final class ZooKeeperRegistrar implements Registrar {
     }
 
     @Override
-    public void ensure(ServiceEntry entry) throws IOException, InterruptedException {
+    public void ensureRegistered(ServiceEntry entry) throws IOException, InterruptedException {
         try {
-            ensure(session == null ? connect() : session, entry);
+            ensureNode(session == null ? connect() : session, entry);
         } catch (KeeperException e) {
             // A session cannot be resumed after it expired, and a server that lost its data refuses it forever.
             remove(entry);
@@ -65,7 +65,7 @@ public final class ZooKeeperRegistrar implements Registrar {
         }
     }
 
-    private void ensure(ZooKeeper zooKeeper, ServiceEntry entry) throws KeeperException, InterruptedException {
+    private void ensureNode(ZooKeeper zooKeeper, ServiceEntry entry) throws KeeperException, InterruptedException {
         String path = ROOT + "/" + service + "/" + entry.id();
         Stat stored = zooKeeper.exists(path, false);
         if (stored != null && stored.getEphemeralOwner() == zooKeeper.getSessionId()) {
@@ -87,7 +87,7 @@ public final class ZooKeeperRegistrar implements Registrar {
             if (zooKeeper.exists(path, false) == null) {
                 zooKeeper.create(path, new byte[0], acl, CreateMode.PERSISTENT);
             }
-        } catch (KeeperException.NodeExistsException concurrently) {
+        } catch (KeeperException.NodeExistsException ignored) {
             // Another node created it.
         }
     }
@@ -103,7 +103,7 @@ public final class ZooKeeperRegistrar implements Registrar {
                 zooKeeper.setACL(path, grants, stat.getAversion());
                 LOG.info("Revoked anonymous writes in ZooKeeper, path={}", path);
             }
-        } catch (KeeperException.BadVersionException concurrently) {
+        } catch (KeeperException.BadVersionException ignored) {
             // Another node restricted it.
         } catch (KeeperException.NoAuthException denied) {
             LOG.warn(

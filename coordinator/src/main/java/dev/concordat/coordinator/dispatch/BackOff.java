@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * Exponential back-off with a cap. Jitter subtracts up to half, so that branches that failed together retry at
  * different times.
  */
-record BackOff(Duration first, Duration most, RandomGenerator random) {
+record BackOff(Duration initial, Duration max, RandomGenerator random) {
 
     /** The number of doublings after which any cap has been reached. */
     private static final int MAX_DOUBLINGS = 30;
@@ -17,9 +17,9 @@ record BackOff(Duration first, Duration most, RandomGenerator random) {
      *
      * @param failures consecutive failures, at least one
      */
-    long millisAfter(int failures) {
-        long doubled = first.toMillis() << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
-        long full = Math.max(1, Math.min(doubled, most.toMillis()));
-        return full - random.nextLong(full / 2 + 1);
+    long delayMillis(int failures) {
+        long doubled = initial.toMillis() << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);
+        long capped = Math.max(1, Math.min(doubled, max.toMillis()));
+        return capped - random.nextLong(capped / 2 + 1);
     }
 }

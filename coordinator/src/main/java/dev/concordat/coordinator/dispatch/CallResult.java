@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CallResult {
 
     /** Returns why the call got no response, or null if the participant sent any response at all. */
-    default @Nullable String whyNotReached() {
+    default @Nullable String unreachableReason() {
         return switch (this) {
             case Answered answered -> null;
             case Unusable unusable -> null;
-            case NoAnswer silence -> silence.why();
-            case NotReached unreached -> unreached.why();
-            case NotCalled here -> here.why();
+            case NoAnswer noResponse -> noResponse.reason();
+            case NotReached notReached -> notReached.reason();
+            case NotCalled notCalled -> notCalled.reason();
         };
     }
 
@@ -29,14 +29,14 @@ public sealed interface CallResult {
     }
 
     /** A response without usable branch results. It does not suggest that the participant is unreachable. */
-    record Unusable(String why) implements CallResult {}
+    record Unusable(String reason) implements CallResult {}
 
     /** The request may have arrived, but the response timed out or the connection broke. */
-    record NoAnswer(String why) implements CallResult {}
+    record NoAnswer(String reason) implements CallResult {}
 
     /** The request did not arrive: there was no address or no connection. */
-    record NotReached(String why) implements CallResult {}
+    record NotReached(String reason) implements CallResult {}
 
     /** The call failed on this node, which implies nothing about the participant. */
-    record NotCalled(String why) implements CallResult {}
+    record NotCalled(String reason) implements CallResult {}
 }

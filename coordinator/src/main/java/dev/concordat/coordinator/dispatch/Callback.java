@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to one participant instance.
  *
- * @param base the base address
+ * @param baseUrl the base address
  * @param instance the intended instance, or null if any instance can respond. It lets a successor at the same address
  *     detect that the request is not meant for it
  * @param branches at most {@link dev.concordat.protocol.Limits#MAX_CALLBACK_BRANCHES}
  * @param traces the trace context of each transaction that has one
- * @param within the timeout of the whole call
+ * @param timeout the timeout of the whole call
  */
 public record Callback(
-        String base,
+        String baseUrl,
         @Nullable String instance,
         Verb verb,
         List<BranchKey> branches,
         Map<TransactionId, TraceParent> traces,
-        Duration within) {
+        Duration timeout) {
 
-    /** Returns this request with a timeout of at most {@code longest}. */
-    public Callback atMost(Duration longest) {
-        return within.compareTo(longest) <= 0 ? this : new Callback(base, instance, verb, branches, traces, longest);
+    /** Returns this request with a timeout of at most {@code max}. */
+    public Callback withMaxTimeout(Duration max) {
+        return timeout.compareTo(max) <= 0 ? this : new Callback(baseUrl, instance, verb, branches, traces, max);
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.dispatch;
 
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committing;
@@ -31,58 +31,58 @@ final class DeliveryPlan {
     /**
      * How many times an abort is sent to the instance that may hold the branch open, before another instance is tried.
      */
-    static final int MOST_AT_HOLDER = 5;
+    static final int MAX_ATTEMPTS_AT_HOLDER = 5;
 
     /**
      * How many waiting branches have their reason reported to the log in one step; the rest follow later. There may be
      * a hundred thousand, and the reports share the log's queue with client requests.
      */
-    static final int MOST_EXPLAINED = 1_000;
+    static final int MAX_BLOCKED_REPORTS = 1_000;
 
     private final DispatchSettings settings;
-    private final Circuits circuits;
+    private final CircuitBreakers circuitBreakers;
     private final RandomGenerator random;
     private final BackOff backOff;
-    private final ReachChanges reach;
-    private final TreeMap<BranchKey, Pending> branches = new TreeMap<>();
-    private final TreeMap<Target, TargetQueue> queues = new TreeMap<>();
-    private final WakeOrder order = new WakeOrder();
+    private final ReachabilityTracker reachability;
+    private final TreeMap<BranchKey, PendingDelivery> branches = new TreeMap<>();
+    private final TreeMap<CallTarget, TargetQueue> queues = new TreeMap<>();
+    private final WakeUpSchedule schedule = new WakeUpSchedule();
 
     /**
      * Branches that became due while their participant was already unreachable, and whose reason is not in the log yet.
      */
-    private final List<Pending> heldBack = new ArrayList<>();
+    private final List<PendingDelivery> blockedByCircuit = new ArrayList<>();
 
-    DeliveryPlan(DispatchSettings settings, Circuits circuits, RandomGenerator random) {
+    DeliveryPlan(DispatchSettings settings, CircuitBreakers circuitBreakers, RandomGenerator random) {
         this.settings = settings;
-        this.circuits = circuits;
+        this.circuitBreakers = circuitBreakers;
         this.random = random;
         this.backOff = new BackOff(settings.firstBackOff(), settings.maxBackOff(), random);
-        this.reach = new ReachChanges(circuits);
+        this.reachability = new ReachabilityTracker(circuitBreakers);
     }
 
     /** The calls to start and the commands to submit now. */
-    record Work(List<Call> calls, List<Report> reports) {}
+    record Work(List<DeliveryCall> calls, List<Report> reports) {}
 
     /**
      * A command to submit.
      *
-     * @param awaited the branch for which {@link #recorded} or {@link #notRecorded} must be called; null if the plan
+     * @param awaited the branch for which {@link #onRecorded} or {@link #onNotRecorded} must be called; null if the plan
      *     does not need the result
      */
     record Report(Command command, @Nullable BranchKey awaited) {}
 
     /** Makes a branch due because its decision was applied. Idempotent. */
     void deliver(Delivery delivery, long now) {
-        Pending known = branches.get(Call.key(delivery));
-        if (known == null) {
-            Pending joined = join(delivery, now);
-            Target target = joined.queue.target;
-            if (target.isParticipant() && circuits.of(target) == Circuit.OPEN) {
-                heldBack.add(joined);
+        PendingDelivery existing = branches.get(DeliveryCall.key(delivery));
+        if (existing == null) {
+            PendingDelivery added = enqueue(delivery, now);
+            CallTarget callTarget = added.queue.callTarget;
+            if (callTarget.isParticipant() && circuitBreakers.stateOf(callTarget) == CircuitState.OPEN) {
+                blockedByCircuit.add(added);
             }
-        } else if (known.stage == Pending.Stage.REPORTED) {
-            known.askedAgain = true;
+        } else if (existing.stage == PendingDelivery.Stage.REPORTED) {
+            existing.redeliveryRequested = true;
         }
     }
 
@@ -91,95 +91,95 @@ final class DeliveryPlan {
      * circuit is not reported to the log: a million such reports would displace commits, and the log already has the
      * participant's outage.
      */
-    void deliverOld(Delivery delivery, long now) {
-        if (!branches.containsKey(Call.key(delivery))) {
-            join(delivery, now);
+    void deliverBacklog(Delivery delivery, long now) {
+        if (!branches.containsKey(DeliveryCall.key(delivery))) {
+            enqueue(delivery, now);
         }
     }
 
     /** Makes a branch due immediately, at an operator's request. */
     void deliverNow(Delivery delivery, long now) {
         deliver(delivery, now);
-        Pending pending = branches.get(Call.key(delivery));
-        if (pending != null) {
-            pending.failures = 0;
-            pending.queue.lookAgain();
-            if (pending.stage == Pending.Stage.WAITING) {
-                pending.queue.waitUntil(pending, Math.min(pending.dueAt, now));
+        PendingDelivery pendingDelivery = branches.get(DeliveryCall.key(delivery));
+        if (pendingDelivery != null) {
+            pendingDelivery.failures = 0;
+            pendingDelivery.queue.allowProbe();
+            if (pendingDelivery.stage == PendingDelivery.Stage.WAITING) {
+                pendingDelivery.queue.scheduleAt(pendingDelivery, Math.min(pendingDelivery.dueAt, now));
             }
-            reschedule(pending.queue, now);
+            reschedule(pendingDelivery.queue, now);
         }
     }
 
     /** Makes all of a participant's deliveries due, because one of its instances came up. */
-    void instanceUp(ParticipantName participant, long now) {
-        TargetQueue queue = queues.get(new Target(participant, null));
+    void onInstanceUp(ParticipantName participant, long now) {
+        TargetQueue queue = queues.get(new CallTarget(participant, null));
         if (queue != null) {
-            queue.tryNow(now);
+            queue.retryAllNow(now);
             reschedule(queue, now);
         }
     }
 
     /** Drops the deliveries of a transaction that needs no more. */
     void forget(TransactionId transaction) {
-        for (Map.Entry<BranchKey, Pending> next = firstOf(transaction); next != null; next = firstOf(transaction)) {
+        for (Map.Entry<BranchKey, PendingDelivery> next = firstOf(transaction); next != null; next = firstOf(transaction)) {
             remove(next.getValue());
         }
     }
 
-    private Map.@Nullable Entry<BranchKey, Pending> firstOf(TransactionId transaction) {
-        Map.Entry<BranchKey, Pending> next = branches.ceilingEntry(new BranchKey(transaction, LEAST));
+    private Map.@Nullable Entry<BranchKey, PendingDelivery> firstOf(TransactionId transaction) {
+        Map.Entry<BranchKey, PendingDelivery> next = branches.ceilingEntry(new BranchKey(transaction, MIN_BRANCH_ID));
         return next != null && next.getKey().transaction().equals(transaction) ? next : null;
     }
 
-    private static final BranchId LEAST = new BranchId("0");
+    private static final BranchId MIN_BRANCH_ID = new BranchId("0");
 
-    /** Returns the calls that may start now. Each must be followed by {@link #ended}. */
+    /** Returns the calls that may start now. Each must be followed by {@link #onCallCompleted}. */
     Work next(long now, CoordinatorState state) {
-        List<Call> calls = new ArrayList<>();
+        List<DeliveryCall> calls = new ArrayList<>();
         List<Report> reports = new ArrayList<>();
-        explain(state, now, reports);
-        for (Target due = order.due(now); due != null; due = order.due(now)) {
+        reportBlocked(state, now, reports);
+        for (CallTarget due = schedule.due(now); due != null; due = schedule.due(now)) {
             TargetQueue queue = queues.get(due);
             if (queue == null) {
                 throw new IllegalStateException("a queue is scheduled and does not exist");
             }
-            TargetQueue.Turn turn = queue.next(now, state);
-            if (turn.call() != null) {
-                calls.add(turn.call());
+            TargetQueue.DueWork dueWork = queue.next(now, state);
+            if (dueWork.call() != null) {
+                calls.add(dueWork.call());
             }
-            for (Pending pending : turn.withoutAddress()) {
-                if (queue.target.instance() == null) {
-                    waitForInstance(pending, now, reports);
+            for (PendingDelivery pendingDelivery : dueWork.withoutAddress()) {
+                if (queue.callTarget.instance() == null) {
+                    waitForInstance(pendingDelivery, now, reports);
                 } else {
-                    moveToAnyInstance(pending, now);
+                    moveToAnyInstance(pendingDelivery, now);
                 }
             }
-            turn.obsolete().forEach(this::remove);
+            dueWork.obsolete().forEach(this::remove);
             reschedule(queue, now);
         }
-        reach.changes(state).forEach(change -> reports.add(new Report(change, null)));
+        reachability.drainChanges(state).forEach(change -> reports.add(new Report(change, null)));
         return new Work(calls, reports);
     }
 
     /** Reports the branches that an open circuit holds back, to distinguish them from those that are merely queued. */
-    private void explain(CoordinatorState state, long now, List<Report> reports) {
-        List<Pending> first = heldBack.subList(0, Math.min(heldBack.size(), MOST_EXPLAINED));
-        for (Pending pending : first) {
-            if (pending.stage == Pending.Stage.WAITING
-                    && !pending.failureKnown
-                    && branches.get(pending.key) == pending) {
-                Outage outage = state.directory().outageOf(pending.queue.target.participant());
+    private void reportBlocked(CoordinatorState state, long now, List<Report> reports) {
+        List<PendingDelivery> batch = blockedByCircuit.subList(0, Math.min(blockedByCircuit.size(), MAX_BLOCKED_REPORTS));
+        for (PendingDelivery pendingDelivery : batch) {
+            if (pendingDelivery.stage == PendingDelivery.Stage.WAITING
+                    && !pendingDelivery.failureReported
+                    && branches.get(pendingDelivery.key) == pendingDelivery) {
+                Outage outage = state.directory().outageOf(pendingDelivery.queue.callTarget.participant());
                 String cause = outage == null ? "" : ": " + outage.error();
-                reports.add(failure(pending, "not called yet, the participant is out of reach" + cause, now));
+                reports.add(recordFailure(pendingDelivery, "not called yet, the participant is out of reach" + cause, now));
             }
         }
-        first.clear();
+        batch.clear();
     }
 
     /** Returns the latest time at which to call {@link #next} again, in milliseconds since the epoch. */
     long wakeAt() {
-        return order.first();
+        return schedule.nextDueAt();
     }
 
     /** Returns the number of branches not yet known to have executed their decision. */
@@ -192,68 +192,68 @@ final class DeliveryPlan {
      *
      * @return the commands to submit
      */
-    List<Report> ended(Call call, CallResult result, long now) {
-        circuits.delivered(call.target(), result);
+    List<Report> onCallCompleted(DeliveryCall deliveryCall, CallResult result, long now) {
+        circuitBreakers.recordResult(deliveryCall.target(), result);
         boolean called = !(result instanceof CallResult.NotCalled);
-        if (called && call.target().isParticipant()) {
-            reach.heard(call.target().participant(), result.whyNotReached());
+        if (called && deliveryCall.target().isParticipant()) {
+            reachability.record(deliveryCall.target().participant(), result.unreachableReason());
         }
         List<Report> reports = new ArrayList<>();
-        Map<BranchKey, DeliveryAnswer> answers = DeliveryAnswer.of(call, result);
-        for (BranchKey key : call.branches()) {
-            Pending pending = branches.get(key);
-            DeliveryAnswer answer = answers.get(key);
-            if (pending != null && answer != null && pending.stage == Pending.Stage.CALLED) {
-                reports.add(take(pending, answer, now));
+        Map<BranchKey, DeliveryResult> responses = DeliveryResult.of(deliveryCall, result);
+        for (BranchKey key : deliveryCall.branches()) {
+            PendingDelivery pendingDelivery = branches.get(key);
+            DeliveryResult response = responses.get(key);
+            if (pendingDelivery != null && response != null && pendingDelivery.stage == PendingDelivery.Stage.CALLED) {
+                reports.add(applyResult(pendingDelivery, response, now));
             }
         }
-        TargetQueue queue = queues.get(call.target());
+        TargetQueue queue = queues.get(deliveryCall.target());
         if (queue != null) {
             boolean reached = result instanceof CallResult.Answered || result instanceof CallResult.Unusable;
             if (reached) {
-                queue.rotation.worked(call.base());
-                queue.backInReach(now);
+                queue.instanceSelector.recordSuccess(deliveryCall.baseUrl());
+                queue.onReachable(now);
             } else if (called) {
-                queue.rotation.failed(call.base(), now);
-                passOver(call, now);
+                queue.instanceSelector.recordFailure(deliveryCall.baseUrl(), now);
+                skipInstance(deliveryCall, now);
             }
-            queue.callEnded();
+            queue.onCallCompleted();
             reschedule(queue, now);
         }
         return reports;
     }
 
     /** After a call to one specific instance fails, also skips that instance in the queue for any instance. */
-    private void passOver(Call call, long now) {
-        TargetQueue any = call.target().instance() == null
+    private void skipInstance(DeliveryCall deliveryCall, long now) {
+        TargetQueue anyInstanceQueue = deliveryCall.target().instance() == null
                 ? null
-                : queues.get(call.target().anyInstance());
-        if (any != null) {
-            any.rotation.failed(call.base(), now);
+                : queues.get(deliveryCall.target().anyInstance());
+        if (anyInstanceQueue != null) {
+            anyInstanceQueue.instanceSelector.recordFailure(deliveryCall.baseUrl(), now);
         }
     }
 
-    private Report take(Pending pending, DeliveryAnswer answer, long now) {
-        BranchKey key = pending.key;
-        return switch (answer) {
-            case DeliveryAnswer.Done done -> {
-                pending.stage = Pending.Stage.REPORTED;
-                pending.carriedOut = true;
+    private Report applyResult(PendingDelivery pendingDelivery, DeliveryResult response, long now) {
+        BranchKey key = pendingDelivery.key;
+        return switch (response) {
+            case DeliveryResult.Done done -> {
+                pendingDelivery.stage = PendingDelivery.Stage.REPORTED;
+                pendingDelivery.executed = true;
                 yield new Report(new Command.Acknowledge(key.transaction(), key.branch()), key);
             }
-            case DeliveryAnswer.Hazard hazard -> {
-                pending.stage = Pending.Stage.REPORTED;
+            case DeliveryResult.Hazard hazard -> {
+                pendingDelivery.stage = PendingDelivery.Stage.REPORTED;
                 yield new Report(new Command.ReportHazard(key.transaction(), key.branch(), hazard.detail()), key);
             }
-            case DeliveryAnswer.Failed failed -> {
+            case DeliveryResult.Failed failed -> {
                 if (failed.unreachable()) {
-                    pending.queue.outOfReach(pending);
+                    pendingDelivery.queue.markUnreachable(pendingDelivery);
                 }
-                boolean othersAreAsked = pending.queue.target.instance() != null
-                        && (failed.unreachable() || pending.failures + 1 >= MOST_AT_HOLDER);
-                Report report = failure(pending, failed.why(), now);
-                if (othersAreAsked) {
-                    moveToAnyInstance(pending, now);
+                boolean failOver = pendingDelivery.queue.callTarget.instance() != null
+                        && (failed.unreachable() || pendingDelivery.failures + 1 >= MAX_ATTEMPTS_AT_HOLDER);
+                Report report = recordFailure(pendingDelivery, failed.reason(), now);
+                if (failOver) {
+                    moveToAnyInstance(pendingDelivery, now);
                 }
                 yield report;
             }
@@ -264,47 +264,47 @@ final class DeliveryPlan {
      * Moves a branch to the queue for any instance, because the instance that may hold it open is unreachable or makes
      * no progress. Another instance writes the tombstone that makes a late PREPARE fail, and the held branch times out.
      */
-    private void moveToAnyInstance(Pending pending, long now) {
-        TargetQueue before = pending.queue;
-        before.leave(pending);
-        if (before.isEmpty()) {
-            drop(before);
+    private void moveToAnyInstance(PendingDelivery pendingDelivery, long now) {
+        TargetQueue previous = pendingDelivery.queue;
+        previous.remove(pendingDelivery);
+        if (previous.isEmpty()) {
+            drop(previous);
         }
-        pending.queue = queueTo(before.target.anyInstance());
-        pending.stage = Pending.Stage.WAITING;
-        pending.unreachable = false;
-        pending.dueAt = now;
-        pending.queue.join(pending);
-        reschedule(pending.queue, now);
+        pendingDelivery.queue = queueFor(previous.callTarget.anyInstance());
+        pendingDelivery.stage = PendingDelivery.Stage.WAITING;
+        pendingDelivery.unreachable = false;
+        pendingDelivery.dueAt = now;
+        pendingDelivery.queue.add(pendingDelivery);
+        reschedule(pendingDelivery.queue, now);
     }
 
-    private Report failure(Pending pending, String why, long now) {
-        long next = now + backOff.millisAfter(++pending.failures);
-        pending.failureKnown = true;
-        pending.queue.waitUntil(pending, next);
+    private Report recordFailure(PendingDelivery pendingDelivery, String reason, long now) {
+        long next = now + backOff.delayMillis(++pendingDelivery.failures);
+        pendingDelivery.failureReported = true;
+        pendingDelivery.queue.scheduleAt(pendingDelivery, next);
         LogTime nextAttemptAt = new LogTime(Math.max(0, next));
         return new Report(
-                new Command.ReportFailure(pending.key.transaction(), pending.key.branch(), why, nextAttemptAt), null);
+                new Command.ReportFailure(pendingDelivery.key.transaction(), pendingDelivery.key.branch(), reason, nextAttemptAt), null);
     }
 
     /**
      * Handles a branch without an address: reports that once, so that operators see why nothing happens, and then
      * waits.
      */
-    private void waitForInstance(Pending pending, long now, List<Report> reports) {
-        if (pending.failureKnown) {
-            pending.queue.waitUntil(pending, now + backOff.millisAfter(++pending.failures));
+    private void waitForInstance(PendingDelivery pendingDelivery, long now, List<Report> reports) {
+        if (pendingDelivery.failureReported) {
+            pendingDelivery.queue.scheduleAt(pendingDelivery, now + backOff.delayMillis(++pendingDelivery.failures));
         } else {
-            reports.add(failure(pending, "no instance of this participant is registered", now));
+            reports.add(recordFailure(pendingDelivery, "no instance of this participant is registered", now));
         }
     }
 
     /** Whether every branch has executed the decision, even if the log does not record that yet. */
-    boolean isCarriedOut(Committing transaction) {
+    boolean isExecuted(Committing transaction) {
         for (Branch branch : transaction.branches().all()) {
             if (branch.isOpen()) {
-                Pending pending = branches.get(new BranchKey(transaction.id(), branch.id()));
-                if (pending == null || !pending.carriedOut) {
+                PendingDelivery pendingDelivery = branches.get(new BranchKey(transaction.id(), branch.id()));
+                if (pendingDelivery == null || !pendingDelivery.executed) {
                     return false;
                 }
             }
@@ -313,37 +313,37 @@ final class DeliveryPlan {
     }
 
     /** Records that the acknowledgement or the hazard is in the log. */
-    void recorded(BranchKey key, long now) {
-        Pending pending = branches.get(key);
-        if (pending == null || pending.stage != Pending.Stage.REPORTED) {
+    void onRecorded(BranchKey key, long now) {
+        PendingDelivery pendingDelivery = branches.get(key);
+        if (pendingDelivery == null || pendingDelivery.stage != PendingDelivery.Stage.REPORTED) {
             return;
         }
-        if (pending.askedAgain) {
-            pending.askedAgain = false;
-            pending.queue.waitUntil(pending, now);
-            reschedule(pending.queue, now);
+        if (pendingDelivery.redeliveryRequested) {
+            pendingDelivery.redeliveryRequested = false;
+            pendingDelivery.queue.scheduleAt(pendingDelivery, now);
+            reschedule(pendingDelivery.queue, now);
         } else {
-            remove(pending);
+            remove(pendingDelivery);
         }
     }
 
     /** Schedules a redelivery because the report may not be in the log. A repeated delivery is harmless (S12). */
-    void notRecorded(BranchKey key, long now) {
-        Pending pending = branches.get(key);
-        if (pending != null && pending.stage == Pending.Stage.REPORTED) {
-            pending.queue.waitUntil(pending, now + backOff.millisAfter(++pending.failures));
-            reschedule(pending.queue, now);
+    void onNotRecorded(BranchKey key, long now) {
+        PendingDelivery pendingDelivery = branches.get(key);
+        if (pendingDelivery != null && pendingDelivery.stage == PendingDelivery.Stage.REPORTED) {
+            pendingDelivery.queue.scheduleAt(pendingDelivery, now + backOff.delayMillis(++pendingDelivery.failures));
+            reschedule(pendingDelivery.queue, now);
         }
     }
 
     /**
      * Schedules a redelivery for every report in flight, because it is no longer known which of them are in the log.
      */
-    void lostTrack(long now) {
+    void retryUnconfirmed(long now) {
         branches.values().stream()
-                .filter(pending -> pending.stage == Pending.Stage.REPORTED)
+                .filter(pendingDelivery -> pendingDelivery.stage == PendingDelivery.Stage.REPORTED)
                 .toList()
-                .forEach(pending -> notRecorded(pending.key, now));
+                .forEach(pendingDelivery -> onNotRecorded(pendingDelivery.key, now));
     }
 
     /** Abandons the plan. The results of its in-flight calls will not be reported to it. */
@@ -351,42 +351,42 @@ final class DeliveryPlan {
         queues.values().forEach(TargetQueue::abandon);
     }
 
-    private Pending join(Delivery delivery, long now) {
-        String holder = delivery.attempts() < MOST_AT_HOLDER ? delivery.holder() : null;
-        TargetQueue queue = queueTo(new Target(delivery.participant(), delivery.callback(), holder));
-        Pending pending = new Pending(Call.key(delivery), queue, delivery.attempts(), now);
-        branches.put(pending.key, pending);
-        queue.join(pending);
+    private PendingDelivery enqueue(Delivery delivery, long now) {
+        String holder = delivery.attempts() < MAX_ATTEMPTS_AT_HOLDER ? delivery.holder() : null;
+        TargetQueue queue = queueFor(new CallTarget(delivery.participant(), delivery.callback(), holder));
+        PendingDelivery pendingDelivery = new PendingDelivery(DeliveryCall.key(delivery), queue, delivery.attempts(), now);
+        branches.put(pendingDelivery.key, pendingDelivery);
+        queue.add(pendingDelivery);
         reschedule(queue, now);
-        return pending;
+        return pendingDelivery;
     }
 
-    private TargetQueue queueTo(Target target) {
+    private TargetQueue queueFor(CallTarget callTarget) {
         return queues.computeIfAbsent(
-                target, missing -> new TargetQueue(missing, settings, circuits, random.nextInt(Integer.MAX_VALUE)));
+                callTarget, key -> new TargetQueue(key, settings, circuitBreakers, random.nextInt(Integer.MAX_VALUE)));
     }
 
-    private void remove(Pending pending) {
-        branches.remove(pending.key);
-        pending.queue.leave(pending);
-        if (pending.queue.isEmpty()) {
-            drop(pending.queue);
+    private void remove(PendingDelivery pendingDelivery) {
+        branches.remove(pendingDelivery.key);
+        pendingDelivery.queue.remove(pendingDelivery);
+        if (pendingDelivery.queue.isEmpty()) {
+            drop(pendingDelivery.queue);
         }
     }
 
     private void drop(TargetQueue queue) {
-        order.remove(queue.target);
-        queues.remove(queue.target, queue);
+        schedule.remove(queue.callTarget);
+        queues.remove(queue.callTarget, queue);
     }
 
     private void reschedule(TargetQueue queue, long now) {
-        if (queues.get(queue.target) != queue) {
+        if (queues.get(queue.callTarget) != queue) {
             return;
         }
         if (queue.isEmpty()) {
             drop(queue);
         } else {
-            order.put(queue.target, queue.wakeAt(now));
+            schedule.put(queue.callTarget, queue.wakeAt(now));
         }
     }
 }

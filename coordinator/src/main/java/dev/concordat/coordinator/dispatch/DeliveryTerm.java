@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the decisions of one leadership term: those outstanding in the state ({@link Inheritance}) and those applied
+ * Delivers the decisions of one leadership term: those outstanding in the state ({@link BacklogScan}) and those applied
  * afterwards. It takes events and returns calls and commands. Pure except for its own fields; not thread-safe.
  */
 final class DeliveryTerm {
@@ -18,13 +18,13 @@ final class DeliveryTerm {
      * log records them would be delivered again. It is far below the size of the log's queue, which client requests
      * share.
      */
-    static final int MOST_UNRECORDED = 2_000;
+    static final int MAX_UNRECORDED = 2_000;
 
-    private static final long AT_ONCE = 0;
-    private static final DeliveryPlan.Work NOTHING = new DeliveryPlan.Work(List.of(), List.of());
+    private static final long IMMEDIATELY = 0;
+    private static final DeliveryPlan.Work NO_WORK = new DeliveryPlan.Work(List.of(), List.of());
 
     private final DeliveryPlan plan;
-    private Inheritance inheritance = new Inheritance();
+    private BacklogScan backlogScan = new BacklogScan();
     private int unrecorded;
 
     /**
@@ -38,39 +38,39 @@ final class DeliveryTerm {
     }
 
     private void load(CoordinatorState state, long now) {
-        inheritance = new Inheritance();
-        inheritance.next(state).forEach(delivery -> plan.deliver(delivery, now));
+        backlogScan = new BacklogScan();
+        backlogScan.next(state).forEach(delivery -> plan.deliver(delivery, now));
     }
 
     /** Handles the effects of an entry of this term that was applied on this node. */
-    void applied(List<Effect> effects, long now) {
-        effects.forEach(effect -> take(effect, now));
+    void onApplied(List<Effect> effects, long now) {
+        effects.forEach(effect -> handle(effect, now));
     }
 
-    private void take(Effect effect, long now) {
+    private void handle(Effect effect, long now) {
         switch (effect) {
             case Effect.Deliver deliver -> plan.deliver(deliver.delivery(), now);
             case Effect.DeliverNow deliver -> plan.deliverNow(deliver.delivery(), now);
             case Effect.Completed completed ->
                 plan.forget(completed.transaction().id());
             case Effect.Forgotten forgotten -> plan.forget(forgotten.transaction());
-            case Effect.OutOfReach reported -> {}
-            case Effect.BackInReach reported -> {}
+            case Effect.ParticipantUnreachable reported -> {}
+            case Effect.ParticipantReachable reported -> {}
             case Effect.OperatorActed acted -> {}
-            case Effect.InstanceUp up -> plan.instanceUp(up.participant(), now);
+            case Effect.InstanceUp up -> plan.onInstanceUp(up.participant(), now);
         }
     }
 
     /** Reloads the plan from the state after events were lost. */
-    void missed(CoordinatorState state, long now) {
+    void reload(CoordinatorState state, long now) {
         unrecorded = 0;
-        plan.lostTrack(now);
+        plan.retryUnconfirmed(now);
         load(state, now);
     }
 
     /** Records the result of a call that began in this term. */
-    List<DeliveryPlan.Report> ended(Call call, CallResult result, long now) {
-        List<DeliveryPlan.Report> reports = plan.ended(call, result, now);
+    List<DeliveryPlan.Report> onCallCompleted(DeliveryCall deliveryCall, CallResult result, long now) {
+        List<DeliveryPlan.Report> reports = plan.onCallCompleted(deliveryCall, result, now);
         for (DeliveryPlan.Report report : reports) {
             unrecorded += report.awaited() == null ? 0 : 1;
         }
@@ -78,8 +78,8 @@ final class DeliveryTerm {
     }
 
     /** Whether every branch has executed the decision, even if the log does not record that yet. */
-    boolean isCarriedOut(Committing transaction) {
-        return plan.isCarriedOut(transaction);
+    boolean isExecuted(Committing transaction) {
+        return plan.isExecuted(transaction);
     }
 
     /**
@@ -87,33 +87,33 @@ final class DeliveryTerm {
      *
      * @param reply the reply from applying it; null if unknown
      */
-    void submitted(BranchKey branch, @Nullable Reply reply, long now) {
+    void onSubmitted(BranchKey branch, @Nullable Reply reply, long now) {
         unrecorded = Math.max(0, unrecorded - 1);
         if (reply == null || reply instanceof Reply.Rejected) {
-            plan.notRecorded(branch, now);
+            plan.onNotRecorded(branch, now);
         } else {
-            plan.recorded(branch, now);
+            plan.onRecorded(branch, now);
         }
     }
 
-    /** Returns the work that is due. Every call must be followed by {@link #ended}. */
+    /** Returns the work that is due. Every call must be followed by {@link #onCallCompleted}. */
     DeliveryPlan.Work next(long now, CoordinatorState state) {
-        if (!inheritance.isRead()) {
-            inheritance.next(state).forEach(delivery -> plan.deliverOld(delivery, now));
+        if (!backlogScan.isComplete()) {
+            backlogScan.next(state).forEach(delivery -> plan.deliverBacklog(delivery, now));
         }
-        return mayCall() ? plan.next(now, state) : NOTHING;
+        return mayCall() ? plan.next(now, state) : NO_WORK;
     }
 
     /** Returns the latest time at which to call {@link #next} again, in milliseconds since the epoch. */
     long wakeAt() {
-        if (!inheritance.isRead()) {
-            return AT_ONCE;
+        if (!backlogScan.isComplete()) {
+            return IMMEDIATELY;
         }
         return mayCall() ? plan.wakeAt() : Long.MAX_VALUE;
     }
 
     private boolean mayCall() {
-        return unrecorded < MOST_UNRECORDED;
+        return unrecorded < MAX_UNRECORDED;
     }
 
     /**

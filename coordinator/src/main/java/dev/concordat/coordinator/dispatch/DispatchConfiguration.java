@@ -18,41 +18,41 @@ import org.springframework.context.annotation.Configuration;
 class DispatchConfiguration {
 
     /** The upper limit for a delivery call, regardless of the gateway's own timeout. */
-    private static final Duration LONGEST_CALL = Duration.ofMinutes(1);
+    private static final Duration MAX_CALL_TIMEOUT = Duration.ofMinutes(1);
 
     @Bean
-    Circuits participantCircuits(DispatchSettings settings, InstantSource clock) {
-        return new Circuits(settings.circuit(), new SteadyClock(clock));
+    CircuitBreakers participantCircuits(DispatchSettings settings, InstantSource clock) {
+        return new CircuitBreakers(settings.circuit(), new MonotonicClock(clock));
     }
 
     @Bean
     VotingRound votingRound(
             StateView view,
             @Qualifier("votingGateway") Gateway gateway,
-            Circuits circuits,
+            CircuitBreakers circuitBreakers,
             DispatchSettings settings,
             InstantSource clock) {
-        return new PrepareRound(view, gateway, circuits, settings, new SteadyClock(clock), new Random());
+        return new PrepareRound(view, gateway, circuitBreakers, settings, new MonotonicClock(clock), new Random());
     }
 
     @Bean(destroyMethod = "close")
     Dispatcher dispatcher(
             @Qualifier("deliveryGateway") Gateway gateway,
             Proposer proposer,
-            Circuits circuits,
+            CircuitBreakers circuitBreakers,
             DispatchSettings settings,
             InstantSource clock,
             CompletionWatch completions,
             DeliveryWatch watch,
             AppliedFeed feed) {
         Dispatcher dispatcher = new Dispatcher(
-                () -> new DeliveryPlan(settings, circuits, new Random()),
+                () -> new DeliveryPlan(settings, circuitBreakers, new Random()),
                 gateway,
                 proposer,
-                completions::isAwaited,
+                completions::hasWaiters,
                 watch,
-                new SteadyClock(clock),
-                LONGEST_CALL);
+                new MonotonicClock(clock),
+                MAX_CALL_TIMEOUT);
         dispatcher.start();
         feed.subscribe(dispatcher);
         return dispatcher;

@@ -38,13 +38,13 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private static final long IDLE_MILLIS = 1_000;
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
-    private final Supplier<DeliveryPlan> plans;
+    private final Supplier<DeliveryPlan> planFactory;
     private final Gateway gateway;
     private final Proposer proposer;
     private final BooleanSupplier isAwaited;
     private final DeliveryWatch watch;
     private final InstantSource clock;
-    private final Duration callBound;
+    private final Duration callTimeout;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(MAX_EVENTS);
     private final Set<Thread> calls = ConcurrentHashMap.newKeySet();
     private volatile CoordinatorState latest = CoordinatorState.empty();
@@ -54,7 +54,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private @Nullable Loop loop;
 
     /** Accessed only by the dispatching thread. */
-    private Term planned = term;
+    private Term plannedTerm = term;
 
     private @Nullable DeliveryTerm deliveries;
 
@@ -63,38 +63,38 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
      *
      * @param isAwaited whether a request is waiting for acknowledgements to reach the log
      * @param watch notified of each watched commit that all branches have executed
-     * @param callBound the timeout of one call, excluding the time to connect
+     * @param callTimeout the timeout of one call, excluding the time to connect
      */
     Dispatcher(
-            Supplier<DeliveryPlan> plans,
+            Supplier<DeliveryPlan> planFactory,
             Gateway gateway,
             Proposer proposer,
             BooleanSupplier isAwaited,
             DeliveryWatch watch,
             InstantSource clock,
-            Duration callBound) {
+            Duration callTimeout) {
         this.isAwaited = isAwaited;
         this.watch = watch;
-        this.plans = plans;
+        this.planFactory = planFactory;
         this.gateway = gateway;
         this.proposer = proposer;
         this.clock = clock;
-        this.callBound = callBound;
+        this.callTimeout = callTimeout;
     }
 
     /** A period during which this node is, or is not, the leader; compared by identity. */
     private static final class Term {
-        final boolean leads;
+        final boolean isLeader;
 
-        Term(boolean leads) {
-            this.leads = leads;
+        Term(boolean isLeader) {
+            this.isLeader = isLeader;
         }
     }
 
     private sealed interface Event {
         record Applied(List<Effect> effects) implements Event {}
 
-        record Ended(Term term, Call call, CallResult result) implements Event {}
+        record CallCompleted(Term term, DeliveryCall call, CallResult result) implements Event {}
 
         record Submitted(
                 Term term, BranchKey branch, @Nullable Reply reply) implements Event {}
@@ -103,27 +103,27 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     void start() {
-        loop = Loop.start(Thread.ofPlatform().name("dispatch").daemon(), this::step, this::startAgain);
+        loop = Loop.start(Thread.ofPlatform().name("dispatch").daemon(), this::step, this::restart);
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         latest = after;
-        if (term.leads && !effects.isEmpty()) {
+        if (term.isLeader && !effects.isEmpty()) {
             offer(new Event.Applied(effects));
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {
+    public void onLeaderReady(CoordinatorState state) {
         latest = state;
         term = new Term(true);
         offer(new Event.TermChanged());
     }
 
     @Override
-    public void notLeading() {
-        if (term.leads) {
+    public void onNotLeader() {
+        if (term.isLeader) {
             term = new Term(false);
             offer(new Event.TermChanged());
         }
@@ -136,48 +136,48 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     /** Restarts delivery from the state. */
-    private void startAgain() {
-        planned = new Term(false);
-        drop();
+    private void restart() {
+        plannedTerm = new Term(false);
+        cancelDeliveries();
     }
 
     private void step() throws InterruptedException {
         long now = clock.millis();
         long wait = deliveries == null ? IDLE_MILLIS : Math.clamp(deliveries.wakeAt() - now, 0, IDLE_MILLIS);
         Event event = events.poll(wait, TimeUnit.MILLISECONDS);
-        followTerm();
+        syncTerm();
         DeliveryTerm current = deliveries;
         if (current == null) {
             return;
         }
         for (; event != null; event = events.poll()) {
-            take(current, event, clock.millis());
+            handle(current, event, clock.millis());
         }
         if (missedEvents) {
             missedEvents = false;
-            current.missed(latest, clock.millis());
+            current.reload(latest, clock.millis());
         }
         DeliveryPlan.Work work = current.next(clock.millis(), latest);
-        work.reports().forEach(report -> submit(planned, report));
-        work.calls().forEach(call -> begin(planned, call));
+        work.reports().forEach(report -> submit(plannedTerm, report));
+        work.calls().forEach(deliveryCall -> startCall(plannedTerm, deliveryCall));
     }
 
-    private void followTerm() {
-        Term now = term;
-        if (planned == now) {
+    private void syncTerm() {
+        Term currentTerm = term;
+        if (plannedTerm == currentTerm) {
             return;
         }
-        planned = now;
-        drop();
-        if (now.leads) {
-            deliveries = new DeliveryTerm(plans.get(), latest, clock.millis());
+        plannedTerm = currentTerm;
+        cancelDeliveries();
+        if (currentTerm.isLeader) {
+            deliveries = new DeliveryTerm(planFactory.get(), latest, clock.millis());
             log.atInfo()
                     .addKeyValue("unfinished", latest.table().unfinished().size())
                     .log("Delivery starts");
         }
     }
 
-    private void drop() {
+    private void cancelDeliveries() {
         calls.forEach(Thread::interrupt);
         if (deliveries != null) {
             deliveries.abandon();
@@ -185,18 +185,18 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         }
     }
 
-    private void take(DeliveryTerm current, Event event, long now) {
+    private void handle(DeliveryTerm current, Event event, long now) {
         switch (event) {
-            case Event.Applied applied -> current.applied(applied.effects(), now);
-            case Event.Ended ended -> {
-                if (ended.term() == planned) {
-                    current.ended(ended.call(), ended.result(), now).forEach(report -> submit(planned, report));
-                    tell(current, ended.call());
+            case Event.Applied applied -> current.onApplied(applied.effects(), now);
+            case Event.CallCompleted completed -> {
+                if (completed.term() == plannedTerm) {
+                    current.onCallCompleted(completed.call(), completed.result(), now).forEach(report -> submit(plannedTerm, report));
+                    notifyWaiters(current, completed.call());
                 }
             }
             case Event.Submitted submitted -> {
-                if (submitted.term() == planned) {
-                    current.submitted(submitted.branch(), submitted.reply(), now);
+                if (submitted.term() == plannedTerm) {
+                    current.onSubmitted(submitted.branch(), submitted.reply(), now);
                 }
             }
             case Event.TermChanged changed -> {}
@@ -204,45 +204,45 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     /** Releases the requests that were waiting only for this call's results, so that they need not wait for the log. */
-    private void tell(DeliveryTerm current, Call call) {
+    private void notifyWaiters(DeliveryTerm current, DeliveryCall deliveryCall) {
         CoordinatorState state = latest;
-        for (Delivery delivery : call.deliveries()) {
+        for (Delivery delivery : deliveryCall.deliveries()) {
             // The caller of a transaction with locks waits for the log, so that its next request finds them released.
             if (watch.isWatched(delivery.transaction())
                     && !state.locks().isHolder(delivery.transaction())
                     && state.table().find(delivery.transaction()) instanceof Committing committing
-                    && current.isCarriedOut(committing)) {
-                watch.carriedOut(committing, state.now());
+                    && current.isExecuted(committing)) {
+                watch.onExecuted(committing, state.now());
             }
         }
     }
 
-    private void submit(Term of, DeliveryPlan.Report report) {
+    private void submit(Term originTerm, DeliveryPlan.Report report) {
         boolean releasesLocks = report.command() instanceof Command.Acknowledge acknowledge
                 && latest.locks().isHolder(acknowledge.id());
         CompletableFuture<Reply> recorded = releasesLocks || isAwaited.getAsBoolean()
                 ? proposer.submit(report.command())
-                : proposer.submitWithOthers(report.command());
+                : proposer.submitBatched(report.command());
         var unused = recorded.whenComplete((reply, failure) -> {
             if (report.awaited() != null) {
-                offer(new Event.Submitted(of, report.awaited(), failure == null ? reply : null));
+                offer(new Event.Submitted(originTerm, report.awaited(), failure == null ? reply : null));
             }
         });
     }
 
-    private void begin(Term of, Call call) {
+    private void startCall(Term originTerm, DeliveryCall deliveryCall) {
         Thread caller = Thread.ofVirtual().name("deliver").unstarted(() -> {
             CallResult result = new CallResult.NotReached("this node does not lead any more");
             try {
-                if (term == of && !closed) {
-                    result = gateway.post(call.callback(callBound));
+                if (term == originTerm && !closed) {
+                    result = gateway.post(deliveryCall.toCallback(callTimeout));
                 }
-            } catch (RuntimeException | Error broken) {
-                result = new CallResult.NotCalled("the call failed unexpectedly: " + broken);
-                log.atError().setCause(broken).log("A call to a participant failed unexpectedly");
+            } catch (RuntimeException | Error e) {
+                result = new CallResult.NotCalled("the call failed unexpectedly: " + e);
+                log.atError().setCause(e).log("A call to a participant failed unexpectedly");
             } finally {
                 calls.remove(Thread.currentThread());
-                hand(new Event.Ended(of, call, result));
+                enqueueResult(new Event.CallCompleted(originTerm, deliveryCall, result));
             }
         });
         calls.add(caller);
@@ -252,13 +252,13 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     /**
      * Enqueues a call's result. It must not be lost during its term, or the target's queue would wait for it forever.
      */
-    private void hand(Event.Ended ended) {
-        boolean handed = false;
-        while (!handed && term == ended.term() && !closed) {
+    private void enqueueResult(Event.CallCompleted completed) {
+        boolean enqueued = false;
+        while (!enqueued && term == completed.term() && !closed) {
             try {
-                handed = events.offer(ended, IDLE_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (InterruptedException again) {
-                log.atTrace().setCause(again).log("the end of a call is handed over although it was broken off");
+                enqueued = events.offer(completed, IDLE_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                log.atTrace().setCause(e).log("the end of a call is handed over although it was broken off");
             }
         }
     }

@@ -29,7 +29,7 @@ final class PrepareRound implements VotingRound {
 
     private final StateView view;
     private final Gateway gateway;
-    private final Circuits circuits;
+    private final CircuitBreakers circuitBreakers;
     private final DispatchSettings settings;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -37,31 +37,31 @@ final class PrepareRound implements VotingRound {
     PrepareRound(
             StateView view,
             Gateway gateway,
-            Circuits circuits,
+            CircuitBreakers circuitBreakers,
             DispatchSettings settings,
             InstantSource clock,
             RandomGenerator random) {
         this.view = view;
         this.gateway = gateway;
-        this.circuits = circuits;
+        this.circuitBreakers = circuitBreakers;
         this.settings = settings;
         this.clock = clock;
         this.random = random;
     }
 
     @Override
-    public RoundResult ask(TransactionId id, List<Branch> branches, Duration within, @Nullable TraceParent trace) {
+    public RoundResult requestVotes(TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
         Map<TransactionId, TraceParent> traces = trace == null ? Map.of() : Map.of(id, trace);
-        long end = System.nanoTime() + within.toNanos();
-        BlockingQueue<VoteEvent> news = new LinkedBlockingQueue<>();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        BlockingQueue<VoteEvent> events = new LinkedBlockingQueue<>();
         List<Thread> threads = new ArrayList<>();
         try {
-            byTarget(branches).forEach((target, asked) -> {
+            byTarget(branches).forEach((callTarget, branchIds) -> {
                 VotePlan plan = new VotePlan(
-                        id, target, asked, end, settings, circuits, new Rotation(target, random.nextInt(1 << 20)));
-                threads.add(Thread.ofVirtual().name("prepare").start(() -> run(plan, traces, news)));
+                        id, callTarget, branchIds, deadline, settings, circuitBreakers, new InstanceSelector(callTarget, random.nextInt(1 << 20)));
+                threads.add(Thread.ofVirtual().name("prepare").start(() -> run(plan, traces, events)));
             });
-            return collect(branches.size(), news, end);
+            return collect(branches.size(), events, deadline);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             return new RoundResult.Failed(
@@ -75,16 +75,16 @@ final class PrepareRound implements VotingRound {
      * Groups branches by target. A held branch goes only to its instance. That call also takes the participant's
      * branches that any instance could serve, because the round fails without that instance anyway.
      */
-    static Map<Target, List<BranchId>> byTarget(List<Branch> branches) {
-        Map<Target, List<BranchId>> grouped = new TreeMap<>();
+    static Map<CallTarget, List<BranchId>> byTarget(List<Branch> branches) {
+        Map<CallTarget, List<BranchId>> grouped = new TreeMap<>();
         for (Branch branch : branches) {
-            Target target = new Target(branch.participant(), branch.callback(), branch.instance());
-            grouped.computeIfAbsent(target, missing -> new ArrayList<>()).add(branch.id());
+            CallTarget callTarget = new CallTarget(branch.participant(), branch.callback(), branch.instance());
+            grouped.computeIfAbsent(callTarget, key -> new ArrayList<>()).add(branch.id());
         }
-        for (Target target : List.copyOf(grouped.keySet())) {
-            List<BranchId> elsewhere = target.instance() == null ? null : grouped.remove(target.anyInstance());
-            if (elsewhere != null) {
-                grouped.merge(target, elsewhere, (held, others) -> {
+        for (CallTarget callTarget : List.copyOf(grouped.keySet())) {
+            List<BranchId> unpinned = callTarget.instance() == null ? null : grouped.remove(callTarget.anyInstance());
+            if (unpinned != null) {
+                grouped.merge(callTarget, unpinned, (held, others) -> {
                     held.addAll(others);
                     return held;
                 });
@@ -93,28 +93,28 @@ final class PrepareRound implements VotingRound {
         return grouped;
     }
 
-    private void run(VotePlan plan, Map<TransactionId, TraceParent> traces, Queue<VoteEvent> news) {
+    private void run(VotePlan plan, Map<TransactionId, TraceParent> traces, Queue<VoteEvent> events) {
         try {
             while (true) {
                 VotePlan.Step step = plan.next(view.applied(), System.nanoTime(), clock.millis());
                 switch (step) {
-                    case VotePlan.Step.Post post -> news.addAll(post(plan, traces, post));
-                    case VotePlan.Step.Pause pause -> TimeUnit.NANOSECONDS.sleep(pause.nanos());
+                    case VotePlan.Step.Post post -> events.addAll(post(plan, traces, post));
+                    case VotePlan.Step.Sleep sleep -> TimeUnit.NANOSECONDS.sleep(sleep.nanos());
                     case VotePlan.Step.Unreachable unreachable -> {
-                        news.add(unreachable.news());
+                        events.add(unreachable.event());
                         return;
                     }
-                    case VotePlan.Step.Over over -> {
+                    case VotePlan.Step.Done done -> {
                         return;
                     }
                 }
             }
-        } catch (InterruptedException roundIsOver) {
+        } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException broken) {
-            news.add(new VoteEvent.Broken(broken));
-        } catch (Error broken) {
-            news.add(new VoteEvent.Broken(new IllegalStateException("a call failed unexpectedly", broken)));
+        } catch (RuntimeException e) {
+            events.add(new VoteEvent.Failed(e));
+        } catch (Error e) {
+            events.add(new VoteEvent.Failed(new IllegalStateException("a call failed unexpectedly", e)));
         }
     }
 
@@ -122,20 +122,20 @@ final class PrepareRound implements VotingRound {
         CallResult result;
         try {
             result = gateway.post(
-                    new Callback(post.base(), post.instance(), Verb.PREPARE, post.branches(), traces, post.within()));
-        } catch (RuntimeException | Error broken) {
-            plan.broken();
-            throw broken;
+                    new Callback(post.baseUrl(), post.instance(), Verb.PREPARE, post.branches(), traces, post.callTimeout()));
+        } catch (RuntimeException | Error e) {
+            plan.onCallError();
+            throw e;
         }
-        return plan.ended(post, result, view.applied(), System.nanoTime(), clock.millis());
+        return plan.onCallCompleted(post, result, view.applied(), System.nanoTime(), clock.millis());
     }
 
-    private static RoundResult collect(int expected, BlockingQueue<VoteEvent> news, long end)
+    private static RoundResult collect(int expected, BlockingQueue<VoteEvent> events, long deadline)
             throws InterruptedException {
         VoteCount count = new VoteCount(expected);
         while (true) {
-            VoteEvent next = news.poll(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-            RoundResult result = next == null ? count.timeOver() : count.take(next);
+            VoteEvent next = events.poll(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            RoundResult result = next == null ? count.timeoutResult() : count.record(next);
             if (result != null) {
                 return result;
             }

@@ -15,27 +15,27 @@ final class ResultIndex {
 
     private ResultIndex() {}
 
-    static Map<BranchKey, BranchResult> of(List<BranchKey> asked, List<BranchResult> results) {
+    static Map<BranchKey, BranchResult> of(List<BranchKey> requested, List<BranchResult> results) {
         Map<String, BranchKey> keys = new HashMap<>();
-        asked.forEach(
-                key -> keys.put(wire(key.transaction().value(), key.branch().value()), key));
-        Map<BranchKey, BranchResult> found = new HashMap<>();
+        requested.forEach(
+                key -> keys.put(lookupKey(key.transaction().value(), key.branch().value()), key));
+        Map<BranchKey, BranchResult> byBranch = new HashMap<>();
         Set<BranchKey> contradicted = new HashSet<>();
         for (BranchResult result : results) {
-            BranchKey key = keys.get(wire(result.transaction(), result.branch()));
+            BranchKey key = keys.get(lookupKey(result.transaction(), result.branch()));
             if (key == null) {
                 continue;
             }
-            BranchResult earlier = found.put(key, result);
+            BranchResult earlier = byBranch.put(key, result);
             if (earlier != null && !earlier.result().equals(result.result())) {
                 contradicted.add(key);
             }
         }
-        contradicted.forEach(found::remove);
-        return found;
+        contradicted.forEach(byBranch::remove);
+        return byBranch;
     }
 
-    private static String wire(String transaction, String branch) {
+    private static String lookupKey(String transaction, String branch) {
         return transaction + "/" + branch;
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.dispatch;
 
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Undelivered;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class TargetQueue {
 
     /** The maximum number of branches in a call that probes whether the target has recovered. */
-    static final int PROBE = 8;
+    static final int PROBE_BATCH_SIZE = 8;
 
     /** How soon a blocked queue checks again, in milliseconds. */
     static final long RECHECK_MILLIS = 250;
@@ -23,26 +23,26 @@ final class TargetQueue {
      * How long a branch waits for an in-flight call, in milliseconds. Branches that arrive meanwhile are batched, which
      * is much cheaper for both sides than a call each. The limit keeps one slow branch from delaying the others.
      */
-    static final long PATIENCE_MILLIS = 50;
+    static final long LINGER_MILLIS = 50;
 
     /** How many batches' worth of branches are scanned to fill one call when commits and aborts are interleaved. */
     private static final int MAX_SCAN = 4;
 
-    final Target target;
-    final Rotation rotation;
+    final CallTarget callTarget;
+    final InstanceSelector instanceSelector;
     private final DispatchSettings settings;
-    private final Circuits circuits;
-    private final TreeSet<Pending> waiting = new TreeSet<>(Pending.BY_DUE);
+    private final CircuitBreakers circuitBreakers;
+    private final TreeSet<PendingDelivery> waiting = new TreeSet<>(PendingDelivery.BY_DUE);
     private long blockedUntil;
-    private int calls;
-    private int members;
-    private boolean someUnreachable;
+    private int callsInFlight;
+    private int branchCount;
+    private boolean hasUnreachable;
 
-    TargetQueue(Target target, DispatchSettings settings, Circuits circuits, int start) {
-        this.target = target;
+    TargetQueue(CallTarget callTarget, DispatchSettings settings, CircuitBreakers circuitBreakers, int start) {
+        this.callTarget = callTarget;
         this.settings = settings;
-        this.circuits = circuits;
-        this.rotation = new Rotation(target, start);
+        this.circuitBreakers = circuitBreakers;
+        this.instanceSelector = new InstanceSelector(callTarget, start);
     }
 
     /**
@@ -51,42 +51,42 @@ final class TargetQueue {
      * @param withoutAddress due branches that this queue cannot deliver. A single-instance queue also returns them
      *     while its instance is unreachable, because other instances can be tried
      */
-    record Turn(@Nullable Call call, List<Pending> withoutAddress, List<Pending> obsolete) {}
+    record DueWork(@Nullable DeliveryCall call, List<PendingDelivery> withoutAddress, List<PendingDelivery> obsolete) {}
 
     /** Removes the branches for the next call from the queue, if a call may start. */
-    Turn next(long now, CoordinatorState state) {
-        List<Pending> obsolete = new ArrayList<>();
+    DueWork next(long now, CoordinatorState state) {
+        List<PendingDelivery> obsolete = new ArrayList<>();
         if (wakeAt(now) > now) {
-            return new Turn(null, List.of(), obsolete);
+            return new DueWork(null, List.of(), obsolete);
         }
-        String base = rotation.next(state, now);
-        if (base == null) {
+        String baseUrl = instanceSelector.next(state, now);
+        if (baseUrl == null) {
             blockedUntil = now + RECHECK_MILLIS;
-            return new Turn(null, takeDue(now), obsolete);
+            return new DueWork(null, takeDue(now), obsolete);
         }
-        if (!circuits.tryAcquire(target)) {
+        if (!circuitBreakers.tryAcquire(callTarget)) {
             blockedUntil = now + RECHECK_MILLIS;
-            return new Turn(null, target.instance() == null ? List.of() : takeDue(now), obsolete);
+            return new DueWork(null, callTarget.instance() == null ? List.of() : takeDue(now), obsolete);
         }
-        List<Delivery> batch = pick(now, state, obsolete);
+        List<Delivery> batch = takeBatch(now, state, obsolete);
         if (batch.isEmpty()) {
-            circuits.release(target);
-            return new Turn(null, List.of(), obsolete);
+            circuitBreakers.release(callTarget);
+            return new DueWork(null, List.of(), obsolete);
         }
-        calls++;
-        return new Turn(new Call(target, base, batch), List.of(), obsolete);
+        callsInFlight++;
+        return new DueWork(new DeliveryCall(callTarget, baseUrl, batch), List.of(), obsolete);
     }
 
     /** Returns when {@link #next} may have work, not considering calls that end earlier. */
     long wakeAt(long now) {
-        if (waiting.isEmpty() || calls >= settings.maxConcurrentCalls()) {
+        if (waiting.isEmpty() || callsInFlight >= settings.maxConcurrentCalls()) {
             return Long.MAX_VALUE;
         }
         if (isProbing()) {
             return Math.max(Math.min(now, waiting.first().dueAt), blockedUntil);
         }
-        boolean mayGather = calls > 0 && waiting.size() < settings.maxBatch();
-        return Math.max(waiting.first().dueAt + (mayGather ? PATIENCE_MILLIS : 0), blockedUntil);
+        boolean mayLinger = callsInFlight > 0 && waiting.size() < settings.maxBatch();
+        return Math.max(waiting.first().dueAt + (mayLinger ? LINGER_MILLIS : 0), blockedUntil);
     }
 
     /**
@@ -94,42 +94,42 @@ final class TargetQueue {
      * allows.
      */
     private boolean isProbing() {
-        return circuits.of(target) != Circuit.CLOSED;
+        return circuitBreakers.stateOf(callTarget) != CircuitState.CLOSED;
     }
 
-    private List<Pending> takeDue(long now) {
-        List<Pending> due = new ArrayList<>();
-        while (!waiting.isEmpty() && waiting.first().dueAt <= now && due.size() < DeliveryPlan.MOST_EXPLAINED) {
+    private List<PendingDelivery> takeDue(long now) {
+        List<PendingDelivery> due = new ArrayList<>();
+        while (!waiting.isEmpty() && waiting.first().dueAt <= now && due.size() < DeliveryPlan.MAX_BLOCKED_REPORTS) {
             due.add(waiting.removeFirst());
         }
         return due;
     }
 
-    private List<Delivery> pick(long now, CoordinatorState state, List<Pending> obsolete) {
+    private List<Delivery> takeBatch(long now, CoordinatorState state, List<PendingDelivery> obsolete) {
         boolean probing = isProbing();
-        int limit = probing ? Math.min(PROBE, settings.maxBatch()) : settings.maxBatch();
+        int limit = probing ? Math.min(PROBE_BATCH_SIZE, settings.maxBatch()) : settings.maxBatch();
         List<Delivery> batch = new ArrayList<>();
-        List<Pending> taken = new ArrayList<>();
+        List<PendingDelivery> taken = new ArrayList<>();
         Decision decision = null;
         int scanned = 0;
-        for (Pending pending : waiting) {
-            boolean enough = batch.size() == limit || scanned++ == limit * MAX_SCAN;
-            if (enough || (!probing && pending.dueAt > now)) {
+        for (PendingDelivery pendingDelivery : waiting) {
+            boolean full = batch.size() == limit || scanned++ == limit * MAX_SCAN;
+            if (full || (!probing && pendingDelivery.dueAt > now)) {
                 break;
             }
-            Delivery delivery = find(state, pending.key);
+            Delivery delivery = find(state, pendingDelivery.key);
             if (delivery == null) {
-                obsolete.add(pending);
+                obsolete.add(pendingDelivery);
             } else if (decision == null || decision == delivery.decision()) {
                 decision = delivery.decision();
                 batch.add(delivery);
-                taken.add(pending);
+                taken.add(pendingDelivery);
             }
         }
         obsolete.forEach(waiting::remove);
-        taken.forEach(pending -> {
-            waiting.remove(pending);
-            pending.stage = Pending.Stage.CALLED;
+        taken.forEach(pendingDelivery -> {
+            waiting.remove(pendingDelivery);
+            pendingDelivery.stage = PendingDelivery.Stage.CALLED;
         });
         return batch;
     }
@@ -146,77 +146,77 @@ final class TargetQueue {
         return null;
     }
 
-    void join(Pending pending) {
-        members++;
-        waiting.add(pending);
+    void add(PendingDelivery pendingDelivery) {
+        branchCount++;
+        waiting.add(pendingDelivery);
     }
 
-    void leave(Pending pending) {
-        members--;
-        waiting.remove(pending);
+    void remove(PendingDelivery pendingDelivery) {
+        branchCount--;
+        waiting.remove(pendingDelivery);
     }
 
     boolean isEmpty() {
-        return members == 0 && calls == 0;
+        return branchCount == 0 && callsInFlight == 0;
     }
 
-    void callEnded() {
-        calls--;
+    void onCallCompleted() {
+        callsInFlight--;
         if (!isProbing()) {
             blockedUntil = 0;
         }
     }
 
     /** Queues the branch again, or reschedules it. */
-    void waitUntil(Pending pending, long dueAt) {
-        waiting.remove(pending);
-        pending.stage = Pending.Stage.WAITING;
-        pending.dueAt = dueAt;
-        waiting.add(pending);
+    void scheduleAt(PendingDelivery pendingDelivery, long dueAt) {
+        waiting.remove(pendingDelivery);
+        pendingDelivery.stage = PendingDelivery.Stage.WAITING;
+        pendingDelivery.dueAt = dueAt;
+        waiting.add(pendingDelivery);
     }
 
     /** Makes the branches that failed as unreachable due now, because the target has responded. */
-    void backInReach(long now) {
-        if (!someUnreachable) {
+    void onReachable(long now) {
+        if (!hasUnreachable) {
             return;
         }
-        someUnreachable = false;
-        waiting.stream().filter(pending -> pending.unreachable).toList().forEach(pending -> {
-            pending.unreachable = false;
-            waitUntil(pending, Math.min(pending.dueAt, now));
+        hasUnreachable = false;
+        waiting.stream().filter(pendingDelivery -> pendingDelivery.unreachable).toList().forEach(pendingDelivery -> {
+            pendingDelivery.unreachable = false;
+            scheduleAt(pendingDelivery, Math.min(pendingDelivery.dueAt, now));
         });
     }
 
-    void outOfReach(Pending pending) {
-        pending.unreachable = true;
-        someUnreachable = true;
+    void markUnreachable(PendingDelivery pendingDelivery) {
+        pendingDelivery.unreachable = true;
+        hasUnreachable = true;
     }
 
     /** Releases the circuit breaker permits of the in-flight calls, whose results will not be reported. */
     void abandon() {
-        for (; calls > 0; calls--) {
-            circuits.release(target);
+        for (; callsInFlight > 0; callsInFlight--) {
+            circuitBreakers.release(callTarget);
         }
     }
 
     /** Makes all branches due and resets their back-off. */
-    void tryNow(long now) {
-        rotation.startAfresh();
-        lookAgain();
+    void retryAllNow(long now) {
+        instanceSelector.reset();
+        allowProbe();
         // Reinsert only the branches that are not due. Re-sorting a million due ones would block all delivery for
         // seconds.
-        List<Pending> later = new ArrayList<>();
-        for (Pending pending : waiting) {
-            pending.failures = 0;
-            if (pending.dueAt > now) {
-                later.add(pending);
+        List<PendingDelivery> notDue = new ArrayList<>();
+        for (PendingDelivery pendingDelivery : waiting) {
+            pendingDelivery.failures = 0;
+            if (pendingDelivery.dueAt > now) {
+                notDue.add(pendingDelivery);
             }
         }
-        later.forEach(pending -> waitUntil(pending, now));
+        notDue.forEach(pendingDelivery -> scheduleAt(pendingDelivery, now));
     }
 
-    void lookAgain() {
-        circuits.lookAgain(target);
+    void allowProbe() {
+        circuitBreakers.allowProbe(callTarget);
         blockedUntil = 0;
     }
 }

@@ -28,8 +28,8 @@ final class VoteCount {
      * @return the round's result, or null if the round continues
      */
     @Nullable
-    RoundResult take(VoteEvent news) {
-        return switch (news) {
+    RoundResult record(VoteEvent event) {
+        return switch (event) {
             case VoteEvent.Voted voted -> {
                 votes.put(voted.branch(), voted.vote());
                 if (voted.vote() == Vote.REFUSED) {
@@ -38,17 +38,17 @@ final class VoteCount {
                 yield votes.size() < expected ? null : new RoundResult.Unanimous(votes);
             }
             case VoteEvent.Unreachable unreachable -> {
-                String detail = unreachable.target().participant() + ": " + unreachable.why();
+                String detail = unreachable.target().participant() + ": " + unreachable.reason();
                 yield new RoundResult.Failed(AbortReason.PARTICIPANT_UNREACHABLE, detail, votes);
             }
-            case VoteEvent.Broken broken -> throw new IllegalStateException("a voting round failed", broken.cause());
+            case VoteEvent.Failed failed -> throw new IllegalStateException("a voting round failed", failed.cause());
         };
     }
 
     /** Returns the result of a round that timed out. */
-    RoundResult timeOver() {
-        String silent = (expected - votes.size()) + " of " + expected + " branches gave no usable vote";
-        return new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, silent, votes);
+    RoundResult timeoutResult() {
+        String detail = (expected - votes.size()) + " of " + expected + " branches gave no usable vote";
+        return new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, detail, votes);
     }
 
     private static String refusal(VoteEvent.Voted voted) {

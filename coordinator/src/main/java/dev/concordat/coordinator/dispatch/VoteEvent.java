@@ -9,7 +9,7 @@ sealed interface VoteEvent {
 
     record Voted(BranchId branch, Vote vote, @Nullable String detail) implements VoteEvent {}
 
-    record Unreachable(Target target, String why) implements VoteEvent {}
+    record Unreachable(CallTarget target, String reason) implements VoteEvent {}
 
-    record Broken(RuntimeException cause) implements VoteEvent {}
+    record Failed(RuntimeException cause) implements VoteEvent {}
 }

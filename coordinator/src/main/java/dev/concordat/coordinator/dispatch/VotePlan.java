@@ -22,68 +22,68 @@ import org.jspecify.annotations.Nullable;
  */
 final class VotePlan {
 
-    private static final Duration FIRST_WAIT = Duration.ofMillis(50);
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
     /** How long a specific instance is retried, from the start of the first call that did not reach it. */
-    static final Duration HOLDER_GONE_AFTER = Duration.ofMillis(500);
+    static final Duration HOLDER_RETRY_TIMEOUT = Duration.ofMillis(500);
 
     /** The minimum timeout of a call to a specific instance, even if its lease is about to expire. */
-    private static final Duration SHORTEST_CALL = Duration.ofSeconds(1);
+    private static final Duration MIN_CALL_TIMEOUT = Duration.ofSeconds(1);
 
     /** The next step to execute. */
     sealed interface Step {
 
-        /** Request these votes; {@link #ended} or {@link #broken} must follow. */
-        record Post(String base, @Nullable String instance, List<BranchKey> branches, Duration within)
+        /** Request these votes; {@link #onCallCompleted} or {@link #onCallError} must follow. */
+        record Post(String baseUrl, @Nullable String instance, List<BranchKey> branches, Duration callTimeout)
                 implements Step {}
 
-        record Pause(long nanos) implements Step {}
+        record Sleep(long nanos) implements Step {}
 
         /** Finished: the target is unreachable. */
-        record Unreachable(VoteEvent.Unreachable news) implements Step {}
+        record Unreachable(VoteEvent.Unreachable event) implements Step {}
 
         /** Finished: all branches have voted, or the round timed out. */
-        record Over() implements Step {}
+        record Done() implements Step {}
     }
 
     private final TransactionId id;
-    private final Target target;
-    private final List<BranchId> open;
-    private final long end;
+    private final CallTarget callTarget;
+    private final List<BranchId> awaitingVote;
+    private final long deadline;
     private final DispatchSettings settings;
-    private final Circuits circuits;
-    private final Rotation rotation;
-    private final long patience;
-    private long askedAt;
-    private long waitNanos = FIRST_WAIT.toNanos();
-    private long pause;
-    private int failedInARow;
-    private @Nullable Long unreachedSince;
-    private @Nullable String outOfReach;
+    private final CircuitBreakers circuitBreakers;
+    private final InstanceSelector instanceSelector;
+    private final long unreachableAfterNanos;
+    private long requestedAt;
+    private long backOffNanos = INITIAL_BACKOFF.toNanos();
+    private long pauseNanos;
+    private int consecutiveFailures;
+    private @Nullable Long unreachableSince;
+    private @Nullable String unreachableReason;
 
     /**
      * Creates the plan for one target.
      *
-     * @param end the deadline, on the monotonic clock that the other methods use
+     * @param deadline the deadline, on the monotonic clock that the other methods use
      */
     VotePlan(
             TransactionId id,
-            Target target,
-            List<BranchId> asked,
-            long end,
+            CallTarget callTarget,
+            List<BranchId> branches,
+            long deadline,
             DispatchSettings settings,
-            Circuits circuits,
-            Rotation rotation) {
+            CircuitBreakers circuitBreakers,
+            InstanceSelector instanceSelector) {
         this.id = id;
-        this.target = target;
-        this.open = new ArrayList<>(asked);
-        this.end = end;
+        this.callTarget = callTarget;
+        this.awaitingVote = new ArrayList<>(branches);
+        this.deadline = deadline;
         this.settings = settings;
-        this.circuits = circuits;
-        this.rotation = rotation;
+        this.circuitBreakers = circuitBreakers;
+        this.instanceSelector = instanceSelector;
         long nanos = settings.unreachableAfter().toNanos();
-        this.patience = target.instance() == null ? nanos : Math.min(nanos, HOLDER_GONE_AFTER.toNanos());
+        this.unreachableAfterNanos = callTarget.instance() == null ? nanos : Math.min(nanos, HOLDER_RETRY_TIMEOUT.toNanos());
     }
 
     /**
@@ -93,25 +93,25 @@ final class VotePlan {
      */
     Step next(CoordinatorState state, long nanos, long now) {
         while (true) {
-            if (outOfReach != null) {
-                return new Step.Unreachable(new VoteEvent.Unreachable(target, outOfReach));
+            if (unreachableReason != null) {
+                return new Step.Unreachable(new VoteEvent.Unreachable(callTarget, unreachableReason));
             }
-            if (open.isEmpty() || end - nanos <= 0) {
-                return new Step.Over();
+            if (awaitingVote.isEmpty() || deadline - nanos <= 0) {
+                return new Step.Done();
             }
-            if (pause > 0) {
-                long nap = Math.min(pause, end - nanos);
-                pause = 0;
-                return new Step.Pause(nap);
+            if (pauseNanos > 0) {
+                long sleepNanos = Math.min(pauseNanos, deadline - nanos);
+                pauseNanos = 0;
+                return new Step.Sleep(sleepNanos);
             }
-            askedAt = nanos;
-            String base = rotation.next(state, now);
-            if (base == null) {
-                notTried(target.instance() == null ? "no instance is registered" : "it has no lease", state, nanos);
-            } else if (!circuits.tryAcquire(target)) {
-                notTried("its circuit is open", state, nanos);
+            requestedAt = nanos;
+            String baseUrl = instanceSelector.next(state, now);
+            if (baseUrl == null) {
+                recordSkipped(callTarget.instance() == null ? "no instance is registered" : "it has no lease", state, nanos);
+            } else if (!circuitBreakers.tryAcquire(callTarget)) {
+                recordSkipped("its circuit is open", state, nanos);
             } else {
-                return new Step.Post(base, target.instance(), batch(), within(state, end - nanos));
+                return new Step.Post(baseUrl, callTarget.instance(), batch(), callTimeout(state, deadline - nanos));
             }
         }
     }
@@ -120,33 +120,33 @@ final class VotePlan {
      * Returns a call's timeout. An unresponsive instance is unreachable once its lease expires, even if the round has
      * time left.
      */
-    private Duration within(CoordinatorState state, long left) {
-        Instance one =
-                target.instance() == null ? null : state.directory().find(target.participant(), target.instance());
-        if (one == null) {
-            return Duration.ofNanos(left);
+    private Duration callTimeout(CoordinatorState state, long remainingNanos) {
+        Instance instance =
+                callTarget.instance() == null ? null : state.directory().find(callTarget.participant(), callTarget.instance());
+        if (instance == null) {
+            return Duration.ofNanos(remainingNanos);
         }
         Duration lease =
-                Duration.ofMillis(one.expiresAt().millis() - state.now().millis());
-        Duration bound = lease.compareTo(SHORTEST_CALL) < 0 ? SHORTEST_CALL : lease;
-        return Duration.ofNanos(Math.min(left, bound.toNanos()));
+                Duration.ofMillis(instance.expiresAt().millis() - state.now().millis());
+        Duration limit = lease.compareTo(MIN_CALL_TIMEOUT) < 0 ? MIN_CALL_TIMEOUT : lease;
+        return Duration.ofNanos(Math.min(remainingNanos, limit.toNanos()));
     }
 
     private List<BranchKey> batch() {
-        return open.stream()
+        return awaitingVote.stream()
                 .limit(settings.maxBatch())
                 .map(branch -> new BranchKey(id, branch))
                 .toList();
     }
 
-    private void notTried(String why, CoordinatorState state, long nanos) {
-        unreached(why, nanos);
-        rest(true, state, nanos);
+    private void recordSkipped(String reason, CoordinatorState state, long nanos) {
+        recordUnreachable(reason, nanos);
+        scheduleBackOff(true, state, nanos);
     }
 
     /** Records that the call failed for a reason that implies nothing about the target. */
-    void broken() {
-        circuits.release(target);
+    void onCallError() {
+        circuitBreakers.release(callTarget);
     }
 
     /**
@@ -154,15 +154,15 @@ final class VotePlan {
      *
      * @return the votes in the response
      */
-    List<VoteEvent.Voted> ended(Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
-        judge(post.base(), result, now);
+    List<VoteEvent.Voted> onCallCompleted(Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
+        updateReachability(post.baseUrl(), result, now);
         List<VoteEvent.Voted> voted = List.of();
         if (result instanceof CallResult.Answered answered) {
-            voted = count(answered);
-        } else if (result instanceof CallResult.NotReached unreached) {
-            unreached(unreached.why(), nanos);
+            voted = collectVotes(answered);
+        } else if (result instanceof CallResult.NotReached notReached) {
+            recordUnreachable(notReached.reason(), nanos);
         }
-        rest(!(result instanceof CallResult.Answered), state, nanos);
+        scheduleBackOff(!(result instanceof CallResult.Answered), state, nanos);
         return voted;
     }
 
@@ -170,50 +170,50 @@ final class VotePlan {
      * Updates the circuit and the rotation. A timeout does not count against the circuit: preparing can be slow, and
      * must not delay the delivery of decisions.
      */
-    private void judge(String base, CallResult result, long now) {
+    private void updateReachability(String baseUrl, CallResult result, long now) {
         switch (result) {
             case CallResult.Answered answered -> {
-                circuits.reached(target);
-                rotation.worked(base);
-                unreachedSince = null;
+                circuitBreakers.recordSuccess(callTarget);
+                instanceSelector.recordSuccess(baseUrl);
+                unreachableSince = null;
             }
             case CallResult.Unusable unusable -> {
-                circuits.release(target);
-                unreachedSince = null;
+                circuitBreakers.release(callTarget);
+                unreachableSince = null;
             }
-            case CallResult.NoAnswer silence -> {
-                circuits.release(target);
-                rotation.failed(base, now);
-                unreachedSince = null;
+            case CallResult.NoAnswer noResponse -> {
+                circuitBreakers.release(callTarget);
+                instanceSelector.recordFailure(baseUrl, now);
+                unreachableSince = null;
             }
-            case CallResult.NotReached unreached -> {
-                circuits.notReached(target);
-                rotation.failed(base, now);
+            case CallResult.NotReached notReached -> {
+                circuitBreakers.recordFailure(callTarget);
+                instanceSelector.recordFailure(baseUrl, now);
             }
-            case CallResult.NotCalled here -> circuits.release(target);
+            case CallResult.NotCalled notCalled -> circuitBreakers.release(callTarget);
         }
     }
 
-    private void unreached(String why, long nanos) {
-        if (unreachedSince == null) {
-            unreachedSince = target.instance() == null ? nanos : askedAt;
+    private void recordUnreachable(String reason, long nanos) {
+        if (unreachableSince == null) {
+            unreachableSince = callTarget.instance() == null ? nanos : requestedAt;
         }
-        if (nanos - unreachedSince >= patience) {
-            outOfReach = target.instance() == null ? why : "instance " + target.instance() + ": " + why;
+        if (nanos - unreachableSince >= unreachableAfterNanos) {
+            unreachableReason = callTarget.instance() == null ? reason : "instance " + callTarget.instance() + ": " + reason;
         }
     }
 
-    private List<VoteEvent.Voted> count(CallResult.Answered answered) {
+    private List<VoteEvent.Voted> collectVotes(CallResult.Answered answered) {
         List<BranchKey> keys =
-                open.stream().map(branch -> new BranchKey(id, branch)).toList();
+                awaitingVote.stream().map(branch -> new BranchKey(id, branch)).toList();
         List<VoteEvent.Voted> voted = new ArrayList<>();
-        for (Map.Entry<BranchKey, BranchResult> found :
+        for (Map.Entry<BranchKey, BranchResult> entry :
                 ResultIndex.of(keys, answered.results()).entrySet()) {
-            Vote vote = vote(found.getValue());
+            Vote vote = vote(entry.getValue());
             if (vote != null) {
-                BranchId branch = found.getKey().branch();
-                open.remove(branch);
-                voted.add(new VoteEvent.Voted(branch, vote, found.getValue().detail()));
+                BranchId branch = entry.getKey().branch();
+                awaitingVote.remove(branch);
+                voted.add(new VoteEvent.Voted(branch, vote, entry.getValue().detail()));
             }
         }
         return voted;
@@ -222,25 +222,25 @@ final class VotePlan {
     private static @Nullable Vote vote(BranchResult result) {
         try {
             return Vote.fromWire(result.result());
-        } catch (IllegalArgumentException unknownWord) {
+        } catch (IllegalArgumentException unknownResult) {
             return null;
         }
     }
 
     /** Sets the pause before the next attempt. There is none while another instance has not been tried. */
-    private void rest(boolean failed, CoordinatorState state, long nanos) {
-        if (open.isEmpty()) {
+    private void scheduleBackOff(boolean failed, CoordinatorState state, long nanos) {
+        if (awaitingVote.isEmpty()) {
             return;
         }
-        failedInARow = failed ? failedInARow + 1 : 0;
-        if (failed && failedInARow % Math.max(1, rotation.size(state)) != 0) {
+        consecutiveFailures = failed ? consecutiveFailures + 1 : 0;
+        if (failed && consecutiveFailures % Math.max(1, instanceSelector.size(state)) != 0) {
             return;
         }
-        pause = waitNanos;
-        if (target.instance() != null && unreachedSince != null) {
+        pauseNanos = backOffNanos;
+        if (callTarget.instance() != null && unreachableSince != null) {
             // Make the last attempt when the time limit is reached, not later.
-            pause = Math.clamp(unreachedSince + patience - nanos, 1, pause);
+            pauseNanos = Math.clamp(unreachableSince + unreachableAfterNanos - nanos, 1, pauseNanos);
         }
-        waitNanos = Math.min(2 * waitNanos, LONGEST_WAIT.toNanos());
+        backOffNanos = Math.min(2 * backOffNanos, MAX_BACKOFF.toNanos());
     }
 }

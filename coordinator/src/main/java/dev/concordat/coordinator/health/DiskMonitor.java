@@ -16,21 +16,21 @@ public final class DiskMonitor {
 
     /** Returns how many bytes this process may still write. */
     @FunctionalInterface
-    public interface Probe {
+    public interface DiskProbe {
         long freeBytes() throws IOException;
     }
 
     private final Path directory;
-    private final long floor;
-    private final Probe probe;
+    private final long threshold;
+    private final DiskProbe diskProbe;
     private final NodeVitals vitals;
     private boolean low;
-    private boolean near;
+    private boolean nearThreshold;
 
-    public DiskMonitor(Path directory, long floor, Probe probe, NodeVitals vitals) {
+    public DiskMonitor(Path directory, long threshold, DiskProbe diskProbe, NodeVitals vitals) {
         this.directory = directory;
-        this.floor = floor;
-        this.probe = probe;
+        this.threshold = threshold;
+        this.diskProbe = diskProbe;
         this.vitals = vitals;
     }
 
@@ -40,23 +40,23 @@ public final class DiskMonitor {
      * @return whether it has just fallen below twice the threshold, where a snapshot is still worth its own size
      */
     public boolean check() throws IOException {
-        long free = probe.freeBytes();
-        boolean nearBefore = near;
-        near = free < (near ? 2 * floor + floor / 8 : 2 * floor);
-        boolean lowBefore = low;
-        low = free < (low ? floor + floor / 8 : floor);
-        vitals.disk(new NodeVitals.Disk(directory, free, floor, low));
-        if (low != lowBefore) {
+        long free = diskProbe.freeBytes();
+        boolean wasNear = nearThreshold;
+        nearThreshold = free < (nearThreshold ? 2 * threshold + threshold / 8 : 2 * threshold);
+        boolean wasLow = low;
+        low = free < (low ? threshold + threshold / 8 : threshold);
+        vitals.setDisk(new NodeVitals.Disk(directory, free, threshold, low));
+        if (low != wasLow) {
             logChange(free);
         }
-        return near && !nearBefore;
+        return nearThreshold && !wasNear;
     }
 
     private void logChange(long free) {
         (low ? LOGGER.atWarn() : LOGGER.atInfo())
                 .addKeyValue("directory", directory)
                 .addKeyValue("free", free)
-                .addKeyValue(NodeVitals.FLOOR_PROPERTY, floor)
+                .addKeyValue(NodeVitals.MIN_FREE_PROPERTY, threshold)
                 .log(low ? "Disk space is low: rejecting new work" : "Disk space is sufficient again");
     }
 }

@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 public final class HeapMonitor {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(HeapMonitor.class);
-    private static final long SHORTEST_PAUSE = Duration.ofSeconds(10).toNanos();
-    private static final int PAUSES = 50;
+    private static final long MIN_GC_INTERVAL = Duration.ofSeconds(10).toNanos();
+    private static final int GC_INTERVAL_FACTOR = 50;
 
     /** Measures the heap of this process. */
-    public interface Probe {
+    public interface HeapProbe {
 
         /** Returns the total space for long-lived objects. */
         long maxBytes();
@@ -33,47 +33,47 @@ public final class HeapMonitor {
         long nanos();
     }
 
-    private final Probe probe;
+    private final HeapProbe heapProbe;
     private final NodeVitals vitals;
-    private final long floor;
+    private final long threshold;
     private long nextCollection;
     private boolean low;
 
-    public HeapMonitor(Probe probe, NodeVitals vitals) {
-        this.probe = probe;
+    public HeapMonitor(HeapProbe heapProbe, NodeVitals vitals) {
+        this.heapProbe = heapProbe;
         this.vitals = vitals;
-        this.floor = probe.maxBytes() / 4;
-        this.nextCollection = probe.nanos();
+        this.threshold = heapProbe.maxBytes() / 4;
+        this.nextCollection = heapProbe.nanos();
     }
 
     public void check() {
-        boolean before = low;
-        long enough = low ? floor + floor / 8 : floor;
-        long free = probe.freeBytes();
-        if (free >= enough) {
+        boolean wasLow = low;
+        long required = low ? threshold + threshold / 8 : threshold;
+        long free = heapProbe.freeBytes();
+        if (free >= required) {
             low = false;
-        } else if (probe.nanos() - nextCollection >= 0 || (!low && free < floor / 2)) {
-            free = collected();
-            low = free < enough;
+        } else if (heapProbe.nanos() - nextCollection >= 0 || (!low && free < threshold / 2)) {
+            free = collectAndMeasure();
+            low = free < required;
         }
-        vitals.heap(new NodeVitals.Heap(free, floor, low));
-        if (low != before) {
+        vitals.setHeap(new NodeVitals.Heap(free, threshold, low));
+        if (low != wasLow) {
             logChange(free);
         }
     }
 
-    private long collected() {
-        long begin = probe.nanos();
-        probe.collect();
-        long end = probe.nanos();
-        nextCollection = end + Math.max(SHORTEST_PAUSE, PAUSES * (end - begin));
-        return probe.freeBytes();
+    private long collectAndMeasure() {
+        long begin = heapProbe.nanos();
+        heapProbe.collect();
+        long end = heapProbe.nanos();
+        nextCollection = end + Math.max(MIN_GC_INTERVAL, GC_INTERVAL_FACTOR * (end - begin));
+        return heapProbe.freeBytes();
     }
 
     private void logChange(long free) {
         (low ? LOGGER.atWarn() : LOGGER.atInfo())
                 .addKeyValue("free", free)
-                .addKeyValue("floor", floor)
+                .addKeyValue("floor", threshold)
                 .log(low ? "Memory is low: rejecting new work" : "Memory is sufficient again");
     }
 }

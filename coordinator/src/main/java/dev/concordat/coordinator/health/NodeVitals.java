@@ -10,26 +10,26 @@ public final class NodeVitals {
      * The property for the free disk space threshold. Every message about it names the property, so that an operator
      * knows what to set.
      */
-    public static final String FLOOR_PROPERTY = "concordat.disk.min-free";
+    public static final String MIN_FREE_PROPERTY = "concordat.disk.min-free";
 
     private volatile @Nullable Disk disk;
     private volatile @Nullable Heap heap;
-    private volatile @Nullable String stuck;
-    private volatile long behind;
+    private volatile @Nullable String stuckReason;
+    private volatile long applyLag;
     private volatile boolean leaderConfirmed = true;
-    private volatile boolean commitIsStalled;
+    private volatile boolean commitStalled;
 
     /**
      * The free space on the disk of the data directory.
      *
      * @param low whether free space is so low that new work is rejected
      */
-    public record Disk(Path directory, long freeBytes, long floorBytes, boolean low) {
+    public record Disk(Path directory, long freeBytes, long thresholdBytes, boolean low) {
 
         /** Describes the shortage and its remedy for an operator. */
         public String explanation() {
-            return mebibytes(freeBytes) + " are free in " + directory + ", and " + FLOOR_PROPERTY + " is "
-                    + mebibytes(floorBytes);
+            return mebibytes(freeBytes) + " are free in " + directory + ", and " + MIN_FREE_PROPERTY + " is "
+                    + mebibytes(thresholdBytes);
         }
     }
 
@@ -38,11 +38,11 @@ public final class NodeVitals {
      *
      * @param low whether free space is so low that new work is rejected
      */
-    public record Heap(long freeBytes, long floorBytes, boolean low) {
+    public record Heap(long freeBytes, long thresholdBytes, boolean low) {
 
         /** Describes the shortage and its remedy for an operator. */
         public String explanation() {
-            return mebibytes(freeBytes) + " of memory are free and " + mebibytes(floorBytes)
+            return mebibytes(freeBytes) + " of memory are free and " + mebibytes(thresholdBytes)
                     + " must be: wait for in-flight transactions to complete, or give the JVM a larger heap"
                     + " (-Xmx)";
         }
@@ -57,18 +57,18 @@ public final class NodeVitals {
         return heap;
     }
 
-    public void heap(Heap now) {
-        heap = now;
+    public void setHeap(Heap measurement) {
+        heap = measurement;
     }
 
     /** Returns a message that explains why new work is rejected, or null if it is accepted. */
     public @Nullable String shortage() {
-        @Nullable Disk ofDisk = disk;
-        if (ofDisk != null && ofDisk.low()) {
-            return ofDisk.explanation();
+        @Nullable Disk currentDisk = disk;
+        if (currentDisk != null && currentDisk.low()) {
+            return currentDisk.explanation();
         }
-        @Nullable Heap ofHeap = heap;
-        return ofHeap != null && ofHeap.low() ? ofHeap.explanation() : null;
+        @Nullable Heap currentHeap = heap;
+        return currentHeap != null && currentHeap.low() ? currentHeap.explanation() : null;
     }
 
     /** Returns the latest disk measurement, or null before the first check. */
@@ -77,51 +77,51 @@ public final class NodeVitals {
     }
 
     /** Whether free disk space is so low that new work is rejected. */
-    public boolean diskIsLow() {
-        @Nullable Disk known = disk;
-        return known != null && known.low();
+    public boolean isDiskLow() {
+        @Nullable Disk current = disk;
+        return current != null && current.low();
     }
 
-    public void disk(Disk now) {
-        disk = now;
+    public void setDisk(Disk measurement) {
+        disk = measurement;
     }
 
     /**
      * Describes the part of the log that has been stuck for some seconds, or returns null. A node that stays stuck
      * halts.
      */
-    public @Nullable String stuck() {
-        return stuck;
+    public @Nullable String stuckReason() {
+        return stuckReason;
     }
 
-    public void stuck(@Nullable String what) {
-        stuck = what;
+    public void setStuckReason(@Nullable String reason) {
+        stuckReason = reason;
     }
 
     /** Returns the number of entries that this node knows to be committed and has not applied yet. */
-    public long behind() {
-        return behind;
+    public long applyLag() {
+        return applyLag;
     }
 
-    public void behind(long entries) {
-        behind = entries;
+    public void setApplyLag(long entries) {
+        applyLag = entries;
     }
 
     /** Whether a leader has confirmed a read of this node in the last seconds. */
-    public boolean leaderConfirmed() {
+    public boolean isLeaderConfirmed() {
         return leaderConfirmed;
     }
 
-    public void leaderConfirmed(boolean confirmed) {
+    public void setLeaderConfirmed(boolean confirmed) {
         leaderConfirmed = confirmed;
     }
 
     /** Whether this node is the leader and has committed none of its pending entries for some seconds. */
-    public boolean commitIsStalled() {
-        return commitIsStalled;
+    public boolean isCommitStalled() {
+        return commitStalled;
     }
 
-    public void commitIsStalled(boolean stalled) {
-        commitIsStalled = stalled;
+    public void setCommitStalled(boolean stalled) {
+        commitStalled = stalled;
     }
 }

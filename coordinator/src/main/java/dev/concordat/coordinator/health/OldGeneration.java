@@ -9,15 +9,15 @@ import java.util.Comparator;
  * Measures the memory pool in which this JVM's collector keeps long-lived objects. For a collector that continuously
  * repartitions the heap, that is the whole heap.
  */
-public final class OldGeneration implements HeapMonitor.Probe {
+public final class OldGeneration implements HeapMonitor.HeapProbe {
 
     private final MemoryPoolMXBean pool;
 
     public OldGeneration() {
         // No collector supports a usage threshold on a young-generation pool.
         this.pool = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(each -> each.getType() == MemoryType.HEAP && each.isUsageThresholdSupported())
-                .max(Comparator.comparingLong(each -> each.getUsage().getMax()))
+                .filter(candidate -> candidate.getType() == MemoryType.HEAP && candidate.isUsageThresholdSupported())
+                .max(Comparator.comparingLong(candidate -> candidate.getUsage().getMax()))
                 .orElseThrow(() -> new IllegalStateException("this JVM does not tell where its heap is"));
     }
 

@@ -27,17 +27,17 @@ final class ActionFile {
 
     private final Path file;
     private final JsonMapper mapper;
-    private List<Action> kept = List.of();
+    private List<OperatorAction> saved = List.of();
 
     ActionFile(Path file, JsonMapper mapper) {
         this.file = file;
         this.mapper = mapper;
     }
 
-    synchronized List<Action> read() {
+    synchronized List<OperatorAction> read() {
         try {
             if (Files.exists(file)) {
-                kept = List.of(mapper.readValue(Files.readString(file), Action[].class));
+                saved = List.of(mapper.readValue(Files.readString(file), OperatorAction[].class));
             }
         } catch (IOException | JacksonException unreadable) {
             log.atWarn()
@@ -45,7 +45,7 @@ final class ActionFile {
                     .setCause(unreadable)
                     .log("Could not read the file of operator actions");
         }
-        return kept;
+        return saved;
     }
 
     /**
@@ -53,18 +53,18 @@ final class ActionFile {
      *
      * @param unrecorded read under the lock, so that the last writer saves the newest list
      */
-    synchronized void keep(Supplier<List<Action>> unrecorded) {
-        List<Action> actions = unrecorded.get();
-        if (actions.equals(kept)) {
+    synchronized void save(Supplier<List<OperatorAction>> unrecorded) {
+        List<OperatorAction> actions = unrecorded.get();
+        if (actions.equals(saved)) {
             return;
         }
-        kept = actions;
+        saved = actions;
         try {
-            Path draft = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(draft, mapper.writeValueAsString(actions), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException full) {
-            log.atWarn().addKeyValue("file", file).setCause(full).log("Could not save the file of operator actions");
+            Path temporary = file.resolveSibling(file.getFileName() + ".new");
+            Files.writeString(temporary, mapper.writeValueAsString(actions), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            log.atWarn().addKeyValue("file", file).setCause(e).log("Could not save the file of operator actions");
         }
     }
 }

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query for one page of operator actions, newest first. Absent criteria match everything.
  *
- * @param done the time range of the action
+ * @param timeRange the time range of the action
  * @param action the kind of action
  * @param after the last action of the previous page
  */
 record ActionSearch(
-        Span done,
+        TimeRange timeRange,
         @Nullable String operator,
         @Nullable String action,
         @Nullable TransactionId transaction,

@@ -28,71 +28,71 @@ import tools.jackson.databind.json.JsonMapper;
 class HistoryConfiguration extends AbstractJdbcConfiguration {
 
     /** The query timeout for searches. Writes may be slow, because no request waits for them. */
-    private static final Duration PATIENCE_OF_READERS = Duration.ofSeconds(5);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
     /** Flyway uses two connections concurrently. */
-    private static final int CONNECTIONS_TO_WRITE = 2;
+    private static final int WRITE_POOL_SIZE = 2;
 
-    private static final int CONNECTIONS_TO_READ = 3;
+    private static final int READ_POOL_SIZE = 3;
 
     @Bean
-    Backlog historyBacklog(HistorySettings settings, JsonMapper mapper) {
-        return new Backlog(new ActionFile(settings.actions(), mapper));
+    HistoryQueue historyBacklog(HistorySettings settings, JsonMapper mapper) {
+        return new HistoryQueue(new ActionFile(settings.actionsFile(), mapper));
     }
 
     @Bean(destroyMethod = "close")
     HikariDataSource historyWriting(HistorySettings settings) {
-        return Pools.open("history-writing", CONNECTIONS_TO_WRITE, settings);
+        return HistoryDataSources.open("history-writing", WRITE_POOL_SIZE, settings);
     }
 
     @Bean(destroyMethod = "close")
     HikariDataSource historyReading(HistorySettings settings) {
-        return Pools.open("history-reading", CONNECTIONS_TO_READ, settings);
+        return HistoryDataSources.open("history-reading", READ_POOL_SIZE, settings);
     }
 
     @Bean
     NamedParameterJdbcOperations historyOperations(HikariDataSource historyReading) {
         JdbcTemplate template = new JdbcTemplate(historyReading);
-        template.setQueryTimeout((int) PATIENCE_OF_READERS.toSeconds());
+        template.setQueryTimeout((int) QUERY_TIMEOUT.toSeconds());
         return new NamedParameterJdbcTemplate(template);
     }
 
     @Bean
     HistoryReader historyReader(
             NamedParameterJdbcOperations historyOperations, JdbcAggregateTemplate aggregates, JsonMapper mapper) {
-        return new PostgresReader(JdbcClient.create(historyOperations), aggregates, mapper);
+        return new PostgresHistoryReader(JdbcClient.create(historyOperations), aggregates, mapper);
     }
 
     @Bean
-    FeedCondition historyCondition(InstantSource clock) {
-        return new FeedCondition(clock);
+    HistoryAvailability historyCondition(InstantSource clock) {
+        return new HistoryAvailability(clock);
     }
 
     @Bean
-    Feeder historyFeeder(
-            Backlog backlog,
+    HistoryWriter historyFeeder(
+            HistoryQueue historyQueue,
             HikariDataSource historyWriting,
             HistorySettings settings,
             InstantSource clock,
             JsonMapper mapper,
             MeterRegistry registry) {
-        HistoryStore store = new PostgresStore(historyWriting, settings, clock, mapper);
-        Feeder feeder = new Feeder(backlog, store, settings.keep(), clock);
-        Gauge.builder("concordat.history.lag", feeder, fed -> fed.lag().toMillis() / 1000.0)
+        HistoryStore store = new PostgresHistoryStore(historyWriting, settings, clock, mapper);
+        HistoryWriter historyWriter = new HistoryWriter(historyQueue, store, settings.retention(), clock);
+        Gauge.builder("concordat.history.lag", historyWriter, writer -> writer.lag().toMillis() / 1000.0)
                 .description("Seconds that the oldest completed transaction has been waiting to be written to the"
                         + " history")
                 .register(registry);
-        return feeder;
+        return historyWriter;
     }
 
     @Bean(destroyMethod = "close")
-    FeedLoop historyLoop(Feeder feeder, FeedCondition condition, Backlog backlog) {
-        return new FeedLoop(feeder, condition, backlog);
+    HistoryWriterLoop historyLoop(HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
+        return new HistoryWriterLoop(historyWriter, availability, historyQueue);
     }
 
     @Bean
-    HistoryHealth history(Feeder feeder, FeedCondition condition) {
-        return new HistoryHealth(feeder, condition);
+    HistoryHealth history(HistoryWriter historyWriter, HistoryAvailability availability) {
+        return new HistoryHealth(historyWriter, availability);
     }
 
     /** Returns a fixed dialect, because detecting it needs the database, which may be unavailable. */
@@ -104,6 +104,6 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
 
     @Override
     protected Set<Class<?>> getInitialEntitySet() {
-        return Set.of(Action.class, Gap.class);
+        return Set.of(OperatorAction.class, Gap.class);
     }
 }

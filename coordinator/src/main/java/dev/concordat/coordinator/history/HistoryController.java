@@ -40,7 +40,7 @@ final class HistoryController {
     private final Identifiers identifiers;
 
     HistoryController(ObjectProvider<HistoryReader> history, Identifiers identifiers) {
-        this.history = history.getIfAvailable(NoHistory::new);
+        this.history = history.getIfAvailable(DisabledHistoryReader::new);
         this.identifiers = identifiers;
     }
 
@@ -54,21 +54,21 @@ final class HistoryController {
     @ApiResponse(responseCode = "200", description = "the transaction")
     HistoryView get(@PathVariable String id, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
-        HistoryReader.Found found = history.find(transaction);
-        if (found == null) {
+        HistoryReader.StoredTransaction storedTransaction = history.find(transaction);
+        if (storedTransaction == null) {
             throw Problem.TRANSACTION_UNKNOWN
                     .because("The history does not contain this transaction: it has not completed, completed longer"
                             + " ago than concordat.history.keep, or never existed. Transactions that have not completed"
                             + " are at /v1/transactions.")
-                    .of(transaction);
+                    .withTransaction(transaction);
         }
-        if (!Callers.of(http).mayRead(found.owner())) {
+        if (!Callers.of(http).mayRead(storedTransaction.owner())) {
             throw Problem.FORBIDDEN
                     .because(
                             "The transaction belongs to another principal: its owner, viewers and operators may read it.")
-                    .of(transaction);
+                    .withTransaction(transaction);
         }
-        return found.transaction();
+        return storedTransaction.transaction();
     }
 
     @GetMapping
@@ -91,14 +91,14 @@ final class HistoryController {
             @RequestParam @Nullable String after,
             HttpServletRequest http) {
         return history.search(new TransactionSearch(
-                span(from, to),
+                timeRange(from, to),
                 Parameters.keyword("status", status, Status::fromWire),
-                Parameters.parsed("participant", participant, ParticipantName::new),
-                Parameters.parsed("name", name, text -> Texts.checked(text, Texts.MAX_NAME)),
+                Parameters.parseOptional("participant", participant, ParticipantName::new),
+                Parameters.parseOptional("name", name, text -> Texts.validate(text, Texts.MAX_NAME)),
                 Parameters.keyword("reason", reason, AbortReason::fromWire),
-                readsAll(http) ? null : Callers.of(http).principal(),
+                mayReadAll(http) ? null : Callers.of(http).principal(),
                 Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parsed("after", after, TransactionId::parse)));
+                Parameters.parseOptional("after", after, TransactionId::parse)));
     }
 
     @GetMapping("/actions")
@@ -119,24 +119,24 @@ final class HistoryController {
             @RequestParam @Nullable String limit,
             @RequestParam @Nullable String after) {
         return history.search(new ActionSearch(
-                span(from, to),
-                Parameters.parsed("operator", operator, text -> Texts.checked(text, Texts.MAX_NAME)),
-                Parameters.parsed("action", action, text -> Texts.checked(text, Texts.MAX_NAME)),
-                Parameters.parsed("transaction", transaction, TransactionId::parse),
+                timeRange(from, to),
+                Parameters.parseOptional("operator", operator, text -> Texts.validate(text, Texts.MAX_NAME)),
+                Parameters.parseOptional("action", action, text -> Texts.validate(text, Texts.MAX_NAME)),
+                Parameters.parseOptional("transaction", transaction, TransactionId::parse),
                 Parameters.limit(limit, DEFAULT_LIMIT, MAX_LIMIT),
-                Parameters.parsed("after", after, ActionId::parse)));
+                Parameters.parseOptional("after", after, ActionId::parse)));
     }
 
-    private static boolean readsAll(HttpServletRequest http) {
+    private static boolean mayReadAll(HttpServletRequest http) {
         Caller caller = Callers.of(http);
         return caller.isOperator() || caller.roles().contains(Role.VIEWER);
     }
 
-    private static Span span(@Nullable String from, @Nullable String to) {
-        Span span = new Span(Parameters.instant("from", from), Parameters.instant("to", to));
-        if (span.isEmpty()) {
+    private static TimeRange timeRange(@Nullable String from, @Nullable String to) {
+        TimeRange timeRange = new TimeRange(Parameters.instant("from", from), Parameters.instant("to", to));
+        if (timeRange.isEmpty()) {
             throw Problem.INVALID_REQUEST.because("The time range is empty: from must be earlier than to.");
         }
-        return span;
+        return timeRange;
     }
 }

@@ -6,20 +6,20 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 /** Reports whether the history is being written. It is in no health group, because a node works without the history. */
 final class HistoryHealth implements HealthIndicator {
 
-    private final Feeder feeder;
-    private final FeedCondition condition;
+    private final HistoryWriter historyWriter;
+    private final HistoryAvailability availability;
 
-    HistoryHealth(Feeder feeder, FeedCondition condition) {
-        this.feeder = feeder;
-        this.condition = condition;
+    HistoryHealth(HistoryWriter historyWriter, HistoryAvailability availability) {
+        this.historyWriter = historyWriter;
+        this.availability = availability;
     }
 
     @Override
     public Health health() {
-        FeedCondition.Away away = condition.away();
-        Health.Builder health = away == null
+        HistoryAvailability.DatabaseOutage outage = availability.outage();
+        Health.Builder health = outage == null
                 ? Health.up()
-                : Health.unknown().withDetail("since", away.since()).withDetail("reason", away.reason());
-        return health.withDetail("lagSeconds", feeder.lag().toSeconds()).build();
+                : Health.unknown().withDetail("since", outage.since()).withDetail("reason", outage.reason());
+        return health.withDetail("lagSeconds", historyWriter.lag().toSeconds()).build();
     }
 }

@@ -17,7 +17,7 @@ interface HistoryReader {
      *
      * @param owner the owning principal; null if there is none
      */
-    record Found(HistoryView transaction, @Nullable String owner) {}
+    record StoredTransaction(HistoryView transaction, @Nullable String owner) {}
 
     /**
      * One page of transactions.
@@ -38,7 +38,7 @@ interface HistoryReader {
     record ActionPage(List<ActionView> items, @Nullable String next) {}
 
     @Nullable
-    Found find(TransactionId id);
+    StoredTransaction find(TransactionId id);
 
     HistoryPage search(TransactionSearch search);
 

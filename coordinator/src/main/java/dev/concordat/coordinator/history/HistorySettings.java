@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster that the history belongs to
  * @param url JDBC URL; may contain a password
- * @param keep how long a transaction is kept after it ends
- * @param actions this node's file for operator actions that are not in the history yet
+ * @param retention how long a transaction is kept after it ends
+ * @param actionsFile this node's file for operator actions that are not in the history yet
  */
 public record HistorySettings(
         String cluster,
         String url,
         @Nullable String username,
         @Nullable String password,
-        Duration keep,
-        Path actions) {
+        Duration retention,
+        Path actionsFile) {
 
     @Override
     public String toString() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 interface HistoryStore {
 
     /** Creates or migrates the tables for this version. Must be called first. */
-    void prepare();
+    void migrate();
 
     /**
      * Returns the time before which every completed transaction is stored or lies in a gap; null if nothing was ever
@@ -30,7 +30,7 @@ interface HistoryStore {
     void write(List<? extends Decided> transactions, LogTime until);
 
     /** Stores operator actions. Existing rows are left unchanged. */
-    void record(List<Action> actions);
+    void record(List<OperatorAction> actions);
 
     /**
      * Records a gap of lost transactions. Does nothing if another writer has advanced the position meanwhile.
@@ -39,7 +39,7 @@ interface HistoryStore {
      * @param gap the creation times of the lost transactions
      * @param until the time from which the state retains every transaction
      */
-    void skip(@Nullable LogTime written, GapView gap, LogTime until);
+    void recordGap(@Nullable LogTime written, GapView gap, LogTime until);
 
     /** Deletes the records that ended earlier, by whole days where possible, and creates the next days' partitions. */
     void purge(Instant endedBefore);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param after the last transaction of the previous page
  */
 record TransactionSearch(
-        Span created,
+        TimeRange created,
         @Nullable Status status,
         @Nullable ParticipantName participant,
         @Nullable String name,

@@ -72,10 +72,10 @@ public final class BackupCodec {
             throw new UnreadableLogException("it is not a backup of a coordinator");
         }
         try {
-            BackupHeader header = header(Delimited.next(digested));
+            BackupHeader header = header(DelimitedReader.next(digested));
             CoordinatorState state = SnapshotCodec.read(digested);
             byte[] digest = digested.getMessageDigest().digest();
-            byte @Nullable [] trailer = Delimited.next(in);
+            byte @Nullable [] trailer = DelimitedReader.next(in);
             if (trailer == null
                     || !MessageDigest.isEqual(
                             BackupTrailerRecord.parseFrom(trailer).getDigest().toByteArray(), digest)) {
@@ -94,20 +94,20 @@ public final class BackupCodec {
      * Whether the trailing digest matches everything before it. The content is not parsed, so a version can verify a
      * backup that it is too old to read.
      */
-    public static boolean isWhole(Path file) throws IOException {
+    public static boolean isIntact(Path file) throws IOException {
         MessageDigest digest = sha256();
         long content = Files.size(file) - TRAILER_BYTES;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             byte[] magic = in.readNBytes(MAGIC.length);
             digest.update(magic);
             byte[] buffer = new byte[BUFFER_BYTES];
-            for (long left = content - magic.length; left > 0; ) {
-                int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
+            for (long remaining = content - magic.length; remaining > 0; ) {
+                int read = in.read(buffer, 0, (int) Math.min(remaining, buffer.length));
                 if (read < 0) {
                     return false;
                 }
                 digest.update(buffer, 0, read);
-                left -= read;
+                remaining -= read;
             }
             byte[] trailer = in.readNBytes(TRAILER_BYTES);
             byte[] expected = digest.digest();

@@ -16,7 +16,7 @@ public interface ClusterMembership {
      * @param raftAddress the node's Raft address, as host:port
      * @param voter false for a standby, which receives the log and has no vote
      */
-    record Seat(String node, String raftAddress, boolean voter) {}
+    record MemberSpec(String node, String raftAddress, boolean voter) {}
 
     /**
      * Adds, promotes or demotes the node. It becomes a voter only after it has caught up.
@@ -24,16 +24,16 @@ public interface ClusterMembership {
      * @param beforeAdding runs before the node is added, each time it is found not to be a member. An exception from it
      *     ends the call
      */
-    MembershipChange seat(Seat seat, Runnable beforeAdding);
+    MembershipChange addOrUpdate(MemberSpec spec, Runnable beforeAdding);
 
     /**
      * Removes the node. A leader transfers leadership first.
      *
-     * @param before runs once the removal is found to be allowed and before anything is changed, possibly several
+     * @param beforeRemoving runs once the removal is found to be allowed and before anything is changed, possibly several
      *     times. An exception from it ends the call
      */
-    MembershipChange remove(String node, Runnable before);
+    MembershipChange remove(String node, Runnable beforeRemoving);
 
     /** Transfers leadership to the given voter. */
-    MembershipChange handOver(String node);
+    MembershipChange transferLeadership(String node);
 }

@@ -55,23 +55,23 @@ final class CommandDecoder {
     static Command.Begin decode(CommandRecord.Begin from) {
         return new Command.Begin(
                 new TransactionId(from.getTransaction()),
-                from.hasName() ? ValueCodec.once(from.getName()) : null,
+                from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 ValueCodec.decode(from.getTimeout()),
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null);
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
     }
 
     private static Command decode(CommandRecord.Enlist from) {
         return new Command.Enlist(
                 new TransactionId(from.getTransaction()),
                 ValueCodec.decode(from.getBranch()),
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null);
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
     }
 
     private static Command decode(CommandRecord.DecideCommit from) {
         return new Command.DecideCommit(
                 new TransactionId(from.getTransaction()),
                 decode(from.getBranchesList()),
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null,
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
     }
@@ -82,7 +82,7 @@ final class CommandDecoder {
                 ValueCodec.decode(from.getReason()),
                 from.hasText() ? from.getText() : null,
                 decode(from.getBranchesList()),
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null,
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasOperator() ? from.getOperator() : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
     }
@@ -110,7 +110,7 @@ final class CommandDecoder {
         return new Command.ReportFailure(
                 new TransactionId(from.getTransaction()),
                 new BranchId(from.getBranch()),
-                ValueCodec.once(from.getError()),
+                ValueCodec.intern(from.getError()),
                 new LogTime(from.getNextAttemptAtMillis()));
     }
 
@@ -158,6 +158,6 @@ final class CommandDecoder {
     }
 
     private static List<BranchSpec> decode(List<BranchSpecRecord> branches) {
-        return ValueCodec.each(branches, KnownSpecs::decode);
+        return ValueCodec.mapAll(branches, BranchSpecCache::decode);
     }
 }

@@ -12,91 +12,91 @@ final class CommandEncoder {
     private CommandEncoder() {}
 
     static CommandRecord encode(Command command) {
-        CommandRecord.Builder to = CommandRecord.newBuilder();
+        CommandRecord.Builder builder = CommandRecord.newBuilder();
         switch (command) {
-            case Command.Begin it -> to.setBegin(encode(it));
-            case Command.Enlist it -> to.setEnlist(encode(it));
-            case Command.DecideCommit it -> to.setDecideCommit(encode(it));
-            case Command.DecideAbort it -> to.setDecideAbort(encode(it));
-            case Command.AbortIfExpired it -> to.setAbortIfExpired(encode(it));
-            case Command.InquireExpired it -> to.setInquireExpired(encode(it));
-            case Command.Acknowledge it -> to.setAcknowledge(encode(it));
-            case Command.ReportHazard it -> to.setReportHazard(encode(it));
-            case Command.ReportFailure it -> to.setReportFailure(encode(it));
-            case Command.Retry it -> to.setRetry(encode(it));
-            case Command.Resolve it -> to.setResolve(encode(it));
-            case Command.Register it -> to.setRegister(encode(it));
-            case Command.Deregister it -> to.setDeregister(encode(it));
-            case Command.ReportReach it -> to.setReportReach(encode(it));
-            case Command.AdoptPolicy it -> to.setAdoptPolicy(encode(it));
-            case Command.AnnounceNode it -> to.getAnnounceNodeBuilder().setNode(ValueCodec.encode(it.node()));
-            case Command.ForgetNode it -> to.getForgetNodeBuilder().setNode(it.node());
-            case Command.RaiseLevel it ->
-                to.getRaiseLevelBuilder().setLevel(it.level()).addAllMembers(it.members());
-            case Command.RecordAction it -> to.setRecordAction(encode(it));
-            case Command.Locking it -> to.setLocking(LockCommandCodec.encode(it));
-            case Command.AdvanceTime it -> to.setAdvanceTime(CommandRecord.AdvanceTime.getDefaultInstance());
+            case Command.Begin typed -> builder.setBegin(encode(typed));
+            case Command.Enlist typed -> builder.setEnlist(encode(typed));
+            case Command.DecideCommit typed -> builder.setDecideCommit(encode(typed));
+            case Command.DecideAbort typed -> builder.setDecideAbort(encode(typed));
+            case Command.AbortIfExpired typed -> builder.setAbortIfExpired(encode(typed));
+            case Command.InquireExpired typed -> builder.setInquireExpired(encode(typed));
+            case Command.Acknowledge typed -> builder.setAcknowledge(encode(typed));
+            case Command.ReportHazard typed -> builder.setReportHazard(encode(typed));
+            case Command.ReportFailure typed -> builder.setReportFailure(encode(typed));
+            case Command.Retry typed -> builder.setRetry(encode(typed));
+            case Command.Resolve typed -> builder.setResolve(encode(typed));
+            case Command.Register typed -> builder.setRegister(encode(typed));
+            case Command.Deregister typed -> builder.setDeregister(encode(typed));
+            case Command.ReportReach typed -> builder.setReportReach(encode(typed));
+            case Command.AdoptPolicy typed -> builder.setAdoptPolicy(encode(typed));
+            case Command.AnnounceNode typed -> builder.getAnnounceNodeBuilder().setNode(ValueCodec.encode(typed.node()));
+            case Command.ForgetNode typed -> builder.getForgetNodeBuilder().setNode(typed.node());
+            case Command.RaiseLevel typed ->
+                builder.getRaiseLevelBuilder().setLevel(typed.level()).addAllMembers(typed.members());
+            case Command.RecordAction typed -> builder.setRecordAction(encode(typed));
+            case Command.Locking typed -> builder.setLocking(LockCommandCodec.encode(typed));
+            case Command.AdvanceTime typed -> builder.setAdvanceTime(CommandRecord.AdvanceTime.getDefaultInstance());
         }
-        return to.build();
+        return builder.build();
     }
 
     static CommandRecord.Begin encode(Command.Begin from) {
-        CommandRecord.Begin.Builder to = CommandRecord.Begin.newBuilder()
+        CommandRecord.Begin.Builder builder = CommandRecord.Begin.newBuilder()
                 .setTransaction(from.id().value())
                 .setTimeout(ValueCodec.encode(from.timeout()));
         if (from.name() != null) {
-            to.setName(from.name());
+            builder.setName(from.name());
         }
         if (from.owner() != null) {
-            to.setOwner(from.owner());
+            builder.setOwner(from.owner());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.Enlist encode(Command.Enlist from) {
-        CommandRecord.Enlist.Builder to = CommandRecord.Enlist.newBuilder()
+        CommandRecord.Enlist.Builder builder = CommandRecord.Enlist.newBuilder()
                 .setTransaction(from.id().value())
                 .setBranch(ValueCodec.encode(from.branch()));
         if (from.owner() != null) {
-            to.setOwner(from.owner());
+            builder.setOwner(from.owner());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.DecideCommit encode(Command.DecideCommit from) {
-        CommandRecord.DecideCommit.Builder to = CommandRecord.DecideCommit.newBuilder()
+        CommandRecord.DecideCommit.Builder builder = CommandRecord.DecideCommit.newBuilder()
                 .setTransaction(from.id().value())
                 .addAllBranches(encode(from.branches()));
         if (from.owner() != null) {
-            to.setOwner(from.owner());
+            builder.setOwner(from.owner());
         }
         if (from.operator() != null) {
-            to.setOperator(from.operator());
+            builder.setOperator(from.operator());
         }
         if (from.trace() != null) {
-            to.setTrace(from.trace().toString());
+            builder.setTrace(from.trace().toString());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.DecideAbort encode(Command.DecideAbort from) {
-        CommandRecord.DecideAbort.Builder to = CommandRecord.DecideAbort.newBuilder()
+        CommandRecord.DecideAbort.Builder builder = CommandRecord.DecideAbort.newBuilder()
                 .setTransaction(from.id().value())
                 .setReason(ValueCodec.encode(from.reason()))
                 .addAllBranches(encode(from.branches()));
         if (from.text() != null) {
-            to.setText(from.text());
+            builder.setText(from.text());
         }
         if (from.owner() != null) {
-            to.setOwner(from.owner());
+            builder.setOwner(from.owner());
         }
         if (from.operator() != null) {
-            to.setOperator(from.operator());
+            builder.setOperator(from.operator());
         }
         if (from.trace() != null) {
-            to.setTrace(from.trace().toString());
+            builder.setTrace(from.trace().toString());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.AbortIfExpired encode(Command.AbortIfExpired from) {
@@ -120,13 +120,13 @@ final class CommandEncoder {
     }
 
     private static CommandRecord.ReportHazard encode(Command.ReportHazard from) {
-        CommandRecord.ReportHazard.Builder to = CommandRecord.ReportHazard.newBuilder()
+        CommandRecord.ReportHazard.Builder builder = CommandRecord.ReportHazard.newBuilder()
                 .setTransaction(from.id().value())
                 .setBranch(from.branch().value());
         if (from.detail() != null) {
-            to.setDetail(from.detail());
+            builder.setDetail(from.detail());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.ReportFailure encode(Command.ReportFailure from) {
@@ -139,25 +139,25 @@ final class CommandEncoder {
     }
 
     private static CommandRecord.Retry encode(Command.Retry from) {
-        CommandRecord.Retry.Builder to =
+        CommandRecord.Retry.Builder builder =
                 CommandRecord.Retry.newBuilder().setTransaction(from.id().value());
         if (from.operator() != null) {
-            to.setOperator(from.operator());
+            builder.setOperator(from.operator());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.RecordAction encode(Command.RecordAction from) {
-        CommandRecord.RecordAction.Builder to = CommandRecord.RecordAction.newBuilder()
+        CommandRecord.RecordAction.Builder builder = CommandRecord.RecordAction.newBuilder()
                 .setOperator(from.operator())
                 .setAction(from.action());
         if (from.subject() != null) {
-            to.setSubject(from.subject());
+            builder.setSubject(from.subject());
         }
         if (from.reason() != null) {
-            to.setReason(from.reason());
+            builder.setReason(from.reason());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.Resolve encode(Command.Resolve from) {
@@ -169,16 +169,16 @@ final class CommandEncoder {
     }
 
     private static CommandRecord.Register encode(Command.Register from) {
-        CommandRecord.Register.Builder to = CommandRecord.Register.newBuilder()
+        CommandRecord.Register.Builder builder = CommandRecord.Register.newBuilder()
                 .setParticipant(from.participant().value())
                 .setInstance(from.instance())
                 .setUrl(from.url())
                 .setTtl(ValueCodec.encode(from.ttl()))
                 .addAllDatabases(ValueCodec.encodeDatabases(from.databases()));
         if (from.channel() != null) {
-            to.setChannel(from.channel());
+            builder.setChannel(from.channel());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.Deregister encode(Command.Deregister from) {
@@ -189,12 +189,12 @@ final class CommandEncoder {
     }
 
     private static CommandRecord.ReportReach encode(Command.ReportReach from) {
-        CommandRecord.ReportReach.Builder to = CommandRecord.ReportReach.newBuilder()
+        CommandRecord.ReportReach.Builder builder = CommandRecord.ReportReach.newBuilder()
                 .setParticipant(from.participant().value());
         if (from.outage() != null) {
-            to.setOutage(from.outage());
+            builder.setOutage(from.outage());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static CommandRecord.AdoptPolicy encode(Command.AdoptPolicy from) {

@@ -103,8 +103,8 @@ public final class EntryCodec {
         try {
             to.writeRawBytes(entries.getFirst());
             to.writeUInt32(LogEntryRecord.LEVEL_FIELD_NUMBER, level);
-            for (byte[] each : entries.subList(1, entries.size())) {
-                to.writeByteArray(LogEntryRecord.JOINED_FIELD_NUMBER, each);
+            for (byte[] part : entries.subList(1, entries.size())) {
+                to.writeByteArray(LogEntryRecord.JOINED_FIELD_NUMBER, part);
             }
             to.flush();
         } catch (IOException e) {
@@ -123,11 +123,11 @@ public final class EntryCodec {
             LogEntryRecord from = LogEntryRecord.parseFrom(bytes);
             LogTime time = new LogTime(from.getLeaderTimeMillis());
             List<LogEntry> joined = new ArrayList<>();
-            for (LogEntryRecord each : from.getJoinedList()) {
-                if (each.getJoinedCount() > 0) {
+            for (LogEntryRecord part : from.getJoinedList()) {
+                if (part.getJoinedCount() > 0) {
                     throw new IllegalArgumentException("a joint entry within another");
                 }
-                joined.add(entry(each, time, List.of()));
+                joined.add(entry(part, time, List.of()));
             }
             LogEntry entry = entry(from, time, joined);
             requireLevel(entry);
@@ -145,7 +145,7 @@ public final class EntryCodec {
                 from.getSequence(),
                 from.getLevel(),
                 time,
-                ValueCodec.each(from.getCommandsList(), CommandDecoder::decode),
+                ValueCodec.mapAll(from.getCommandsList(), CommandDecoder::decode),
                 joined);
     }
 }

@@ -22,7 +22,7 @@ public final class FeatureLevels {
 
     private static final int FIRST = 1;
     private static final int HELD_BRANCHES = 2;
-    private static final int REACH = 3;
+    private static final int REACHABILITY = 3;
     private static final int OWNERS = 3;
     private static final int TRACES = 3;
     private static final int JOINT_ENTRIES = 4;
@@ -56,7 +56,7 @@ public final class FeatureLevels {
     }
 
     /** Returns the level required to write the caller's name and operator actions. */
-    public static int neededByNames() {
+    public static int neededByOwners() {
         return OWNERS;
     }
 
@@ -112,7 +112,7 @@ public final class FeatureLevels {
             case Command.ReportHazard other -> FIRST;
             case Command.ReportFailure other -> FIRST;
             case Command.Resolve other -> FIRST;
-            case Command.ReportReach reach -> REACH;
+            case Command.ReportReach reach -> REACHABILITY;
             case Command.Register register ->
                 register.channel() == null && register.databases().isEmpty() ? FIRST : POLLING;
             case Command.Deregister other -> FIRST;
@@ -128,15 +128,15 @@ public final class FeatureLevels {
     /**
      * Checks that this version supports the level.
      *
-     * @param what describes the data written at that level, for the error message
+     * @param description describes the data written at that level, for the error message
      * @throws NewerLevelException if the level is too high
      */
-    public static void require(int level, String what) {
+    public static void require(int level, String description) {
         if (level < 1) {
-            throw new UnreadableLogException(what + " names no feature level");
+            throw new UnreadableLogException(description + " names no feature level");
         }
         if (level > supported()) {
-            throw new NewerLevelException(level, what);
+            throw new NewerLevelException(level, description);
         }
     }
 }

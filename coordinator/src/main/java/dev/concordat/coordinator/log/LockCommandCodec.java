@@ -13,40 +13,40 @@ final class LockCommandCodec {
     private LockCommandCodec() {}
 
     static Locking encode(Command.Locking from) {
-        Locking.Builder to = Locking.newBuilder().setRequest(from.request());
+        Locking.Builder builder = Locking.newBuilder().setRequest(from.request());
         switch (from.operation()) {
-            case LockOperation.AcquireForTransaction it ->
-                to.getAcquireForTransactionBuilder()
-                        .setBegin(CommandEncoder.encode(it.begin()))
-                        .addAllNames(ValueCodec.each(it.names(), LockName::value))
-                        .setMaxWait(ValueCodec.encode(it.maxWait()));
-            case LockOperation.AcquireTimed it ->
-                to.getAcquireTimedBuilder()
-                        .setName(it.name().value())
-                        .setHolder(encode(it.holder()))
-                        .setTtl(ValueCodec.encode(it.ttl()))
-                        .setMaxWait(ValueCodec.encode(it.maxWait()));
-            case LockOperation.Renew it ->
-                to.getRenewBuilder()
-                        .setName(it.name().value())
-                        .setHolder(encode(it.holder()))
-                        .setToken(it.token())
-                        .setTtl(ValueCodec.encode(it.ttl()));
-            case LockOperation.Release it -> to.setRelease(encode(it));
-            case LockOperation.StopWaiting it -> to.setStopWaiting(Locking.StopWaiting.getDefaultInstance());
+            case LockOperation.AcquireForTransaction operation ->
+                builder.getAcquireForTransactionBuilder()
+                        .setBegin(CommandEncoder.encode(operation.begin()))
+                        .addAllNames(ValueCodec.mapAll(operation.names(), LockName::value))
+                        .setMaxWait(ValueCodec.encode(operation.maxWait()));
+            case LockOperation.AcquireTimed operation ->
+                builder.getAcquireTimedBuilder()
+                        .setName(operation.name().value())
+                        .setHolder(encode(operation.holder()))
+                        .setTtl(ValueCodec.encode(operation.ttl()))
+                        .setMaxWait(ValueCodec.encode(operation.maxWait()));
+            case LockOperation.Renew operation ->
+                builder.getRenewBuilder()
+                        .setName(operation.name().value())
+                        .setHolder(encode(operation.holder()))
+                        .setToken(operation.token())
+                        .setTtl(ValueCodec.encode(operation.ttl()));
+            case LockOperation.Release operation -> builder.setRelease(encode(operation));
+            case LockOperation.StopWaiting operation -> builder.setStopWaiting(Locking.StopWaiting.getDefaultInstance());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static Locking.Release encode(LockOperation.Release from) {
-        Locking.Release.Builder to = Locking.Release.newBuilder()
+        Locking.Release.Builder builder = Locking.Release.newBuilder()
                 .setName(from.name().value())
                 .setToken(from.token())
                 .setPrincipal(from.principal());
         if (from.operator() != null) {
-            to.setOperator(from.operator());
+            builder.setOperator(from.operator());
         }
-        return to.build();
+        return builder.build();
     }
 
     static TimedHolderRecord encode(LockHolder.Timed from) {
@@ -72,7 +72,7 @@ final class LockCommandCodec {
     private static LockOperation decode(Locking.AcquireForTransaction from) {
         return new LockOperation.AcquireForTransaction(
                 CommandDecoder.decode(from.getBegin()),
-                ValueCodec.each(from.getNamesList(), LockName::new),
+                ValueCodec.mapAll(from.getNamesList(), LockName::new),
                 ValueCodec.decode(from.getMaxWait()));
     }
 
@@ -101,6 +101,6 @@ final class LockCommandCodec {
     }
 
     static LockHolder.Timed decode(TimedHolderRecord from) {
-        return new LockHolder.Timed(from.getName(), ValueCodec.once(from.getOwner()));
+        return new LockHolder.Timed(from.getName(), ValueCodec.intern(from.getOwner()));
     }
 }

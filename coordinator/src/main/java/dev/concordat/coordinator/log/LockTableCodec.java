@@ -76,7 +76,7 @@ final class LockTableCodec {
                 .setRequest(from.request())
                 .setArrival(from.arrival())
                 .setHolder(encode(from.holder()))
-                .addAllNames(ValueCodec.each(from.names(), LockName::value))
+                .addAllNames(ValueCodec.mapAll(from.names(), LockName::value))
                 .setSinceMillis(from.since().millis())
                 .setUntilMillis(from.until().millis());
         if (from.ttl() != null) {
@@ -113,7 +113,7 @@ final class LockTableCodec {
                 from.getRequest(),
                 from.getArrival(),
                 decode(from.getHolder()),
-                ValueCodec.each(from.getNamesList(), LockName::new),
+                ValueCodec.mapAll(from.getNamesList(), LockName::new),
                 from.hasTtl() ? ValueCodec.decode(from.getTtl()) : null,
                 new LogTime(from.getSinceMillis()),
                 new LogTime(from.getUntilMillis())));

@@ -15,16 +15,16 @@ public interface LogObserver {
      *
      * @param index the entry's log index, which increases with each call
      */
-    void applied(long index, List<Effect> effects, CoordinatorState after);
+    void onApplied(long index, List<Effect> effects, CoordinatorState after);
 
     /** Called when this node is the leader and has applied every entry of earlier terms. */
-    void leading(long term);
+    void onLeaderReady(long term);
 
     /** Called when this node is not, or is no longer, the leader. May be called repeatedly. */
-    void notLeading();
+    void onNotLeader();
 
     /**
-     * Called before a snapshot is written. The snapshot covers all entries passed to {@link #applied}, and they are not
+     * Called before a snapshot is written. The snapshot covers all entries passed to {@link #onApplied}, and they are not
      * replayed after a restart, so an observer that still needs their effects must save them now. This runs outside the
      * applying thread and may block. Only at shutdown does it run on the applying thread.
      */

@@ -17,7 +17,7 @@ public record LogStatus(
         String node,
         @Nullable String leader,
         long term,
-        Role role,
+        RaftRole role,
         boolean ready,
         List<Member> members,
         Indices indices) {
@@ -27,7 +27,7 @@ public record LogStatus(
     }
 
     /** The Raft role of a node. */
-    public enum Role {
+    public enum RaftRole {
         LEADER,
         FOLLOWER,
         /** Requests votes in an election. */
@@ -51,7 +51,7 @@ public record LogStatus(
      */
     public record Member(
             String node,
-            Role role,
+            RaftRole role,
             String raftAddress,
             @Nullable Long matchIndex,
             @Nullable Instant lastContactAt) {}

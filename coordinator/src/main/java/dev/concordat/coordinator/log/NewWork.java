@@ -14,7 +14,7 @@ public final class NewWork {
 
     private NewWork() {}
 
-    public static boolean isIn(Command command) {
+    public static boolean startsWork(Command command) {
         return command instanceof Command.Begin
                 || command instanceof Command.Enlist
                 || command instanceof Command.DecideCommit
@@ -26,12 +26,12 @@ public final class NewWork {
      * memory.
      */
     public static boolean takesMemory(Command command, CoordinatorState state) {
-        boolean endsWhatHasBegun =
+        boolean commitsKnownTransaction =
                 command instanceof Command.DecideCommit commit && state.table().find(commit.id()) != null;
-        return isIn(command) && !endsWhatHasBegun;
+        return startsWork(command) && !commitsKnownTransaction;
     }
 
-    public static boolean isIn(List<Command> commands) {
-        return commands.stream().anyMatch(NewWork::isIn);
+    public static boolean startsWork(List<Command> commands) {
+        return commands.stream().anyMatch(NewWork::startsWork);
     }
 }

@@ -5,9 +5,9 @@ public final class NewerLevelException extends UnreadableLogException {
 
     private static final long serialVersionUID = 1L;
 
-    NewerLevelException(int level, String what) {
+    NewerLevelException(int level, String description) {
         super(
-                what + " is of feature level " + level + ", and this version supports levels up to "
+                description + " is of feature level " + level + ", and this version supports levels up to "
                         + FeatureLevels.supported()
                         + ". The feature level of a cluster cannot be lowered: start this node with the version"
                         + " that the other nodes run, or a newer one. Its data directory is unchanged.",

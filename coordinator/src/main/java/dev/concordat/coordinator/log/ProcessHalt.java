@@ -24,7 +24,7 @@ public final class ProcessHalt implements Halt {
     private static final Logger LOGGER = LoggerFactory.getLogger(Halt.class);
 
     /** The wait is counted in checks and not in time, so that a pause of the process does not use it up. */
-    private static final Duration CHECK = Duration.ofMillis(20);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
     private static final int CHECKS_FOR_BOTH = 50;
     private static final int CHECKS_FOR_ONE = 250;
@@ -42,21 +42,21 @@ public final class ProcessHalt implements Halt {
 
     /** Logs why the previous process of this directory halted, if it did, and records a later halt there. */
     public void useDirectory(Path dataDir) {
-        Path reasons = dataDir.resolve(FILE);
+        Path reasonFile = dataDir.resolve(FILE);
         try {
-            if (Files.exists(reasons)) {
+            if (Files.exists(reasonFile)) {
                 LOGGER.atWarn()
-                        .addKeyValue("reason", new String(Files.readAllBytes(reasons), StandardCharsets.UTF_8))
+                        .addKeyValue("reason", new String(Files.readAllBytes(reasonFile), StandardCharsets.UTF_8))
                         .log("This node halted before this start");
-                Files.delete(reasons);
+                Files.delete(reasonFile);
             }
         } catch (IOException e) {
             LOGGER.atWarn()
                     .setCause(e)
-                    .addKeyValue("file", reasons)
+                    .addKeyValue("file", reasonFile)
                     .log("Could not process the record of the last halt");
         }
-        file = reasons;
+        file = reasonFile;
     }
 
     /** Synchronized, so that a second halt neither replaces the first reason nor exits before it is written. */
@@ -64,19 +64,19 @@ public final class ProcessHalt implements Halt {
     public synchronized void halt(String reason, @Nullable Throwable cause) {
         try {
             AtomicBoolean stored = new AtomicBoolean();
-            Thread logging = Thread.ofPlatform().daemon().name("halt-log").start(() -> LOGGER.atError()
+            Thread logThread = Thread.ofPlatform().daemon().name("halt-log").start(() -> LOGGER.atError()
                     .setCause(cause)
                     .addKeyValue("reason", reason)
                     .log("Node halts"));
-            Thread storing =
+            Thread fileThread =
                     Thread.ofPlatform().daemon().name("halt-file").start(() -> stored.set(store(reason, cause)));
             for (int checks = 0;
-                    (logging.isAlive() || storing.isAlive())
-                            && checks < (logging.isAlive() && !stored.get() ? CHECKS_FOR_ONE : CHECKS_FOR_BOTH);
+                    (logThread.isAlive() || fileThread.isAlive())
+                            && checks < (logThread.isAlive() && !stored.get() ? CHECKS_FOR_ONE : CHECKS_FOR_BOTH);
                     checks++) {
                 // An interrupt would end every pause immediately.
                 Thread.interrupted();
-                LockSupport.parkNanos(CHECK.toNanos());
+                LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
             }
         } catch (OutOfMemoryError noThread) {
             var unused = store(reason, null);
@@ -86,11 +86,11 @@ public final class ProcessHalt implements Halt {
     }
 
     private boolean store(String reason, @Nullable Throwable cause) {
-        Path reasons = file;
-        if (reasons == null) {
+        Path reasonFile = file;
+        if (reasonFile == null) {
             return false;
         }
-        try (PrintWriter out = new PrintWriter(reasons.toFile(), StandardCharsets.UTF_8)) {
+        try (PrintWriter out = new PrintWriter(reasonFile.toFile(), StandardCharsets.UTF_8)) {
             out.println(reason);
             if (cause != null) {
                 cause.printStackTrace(out);

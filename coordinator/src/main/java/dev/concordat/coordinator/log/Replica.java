@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 public final class Replica {
 
     /** The index before the first entry. */
-    public static final long NOTHING = -1;
+    public static final long NO_INDEX = -1;
 
     /**
      * A state and the index of the entry that produced it.
      *
-     * @param index the last entry contained, or {@link #NOTHING}
+     * @param index the last entry contained, or {@link #NO_INDEX}
      */
-    public record Applied(long index, CoordinatorState state) {}
+    public record AppliedState(long index, CoordinatorState state) {}
 
     /**
      * An append whose caller is waiting for the replies.
@@ -40,15 +40,15 @@ public final class Replica {
      * @param replies completed by the thread that applies entries, so a direct dependent must do no more than wake
      *     another thread
      */
-    public record Expected(long sequence, CompletableFuture<List<Reply>> replies) {}
+    public record PendingAppend(long sequence, CompletableFuture<List<Reply>> replies) {}
 
     private final String node;
     private final long incarnation;
     private final List<LogObserver> observers;
     private final AtomicLong sequences = new AtomicLong();
     private final AtomicLong commands = new AtomicLong();
-    private final ConcurrentMap<Long, Expected> waiting = new ConcurrentHashMap<>();
-    private volatile Applied applied = new Applied(NOTHING, CoordinatorState.empty());
+    private final ConcurrentMap<Long, PendingAppend> waiting = new ConcurrentHashMap<>();
+    private volatile AppliedState appliedState = new AppliedState(NO_INDEX, CoordinatorState.empty());
 
     /**
      * Creates a replica with an empty state.
@@ -61,8 +61,8 @@ public final class Replica {
         this.observers = List.copyOf(observers);
     }
 
-    public Applied applied() {
-        return applied;
+    public AppliedState applied() {
+        return appliedState;
     }
 
     /** Returns how many commands this process has applied, which also grows in the middle of an entry. */
@@ -70,20 +70,20 @@ public final class Replica {
         return commands.get();
     }
 
-    /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #forget} abandons it. */
-    public Expected expect() {
-        Expected expected = new Expected(sequences.incrementAndGet(), new CompletableFuture<>());
-        waiting.put(expected.sequence(), expected);
-        return expected;
+    /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #unregisterAppend} abandons it. */
+    public PendingAppend registerAppend() {
+        PendingAppend pending = new PendingAppend(sequences.incrementAndGet(), new CompletableFuture<>());
+        waiting.put(pending.sequence(), pending);
+        return pending;
     }
 
-    public LogEntry entry(Expected expected, List<Command> commands) {
+    public LogEntry entry(PendingAppend pending, List<Command> commands) {
         return new LogEntry(
-                node, incarnation, expected.sequence(), applied.state().nodes().level(), LogTime.ZERO, commands);
+                node, incarnation, pending.sequence(), appliedState.state().nodes().level(), LogTime.ZERO, commands);
     }
 
-    public void forget(Expected expected) {
-        waiting.remove(expected.sequence());
+    public void unregisterAppend(PendingAppend pending) {
+        waiting.remove(pending.sequence());
     }
 
     /**
@@ -94,26 +94,26 @@ public final class Replica {
      * @throws NewerLevelException if the entry raises the feature level above that of this version
      */
     public void apply(long index, LogEntry entry) {
-        requireAfter(index, applied.index());
-        CoordinatorState state = applied.state();
+        requireAfter(index, appliedState.index());
+        CoordinatorState state = appliedState.state();
         List<List<Reply>> replies = new ArrayList<>();
         List<Effect> effects = new ArrayList<>();
         List<LogEntry> parts = entry.parts();
         for (LogEntry part : parts) {
-            List<Reply> ofPart = new ArrayList<>(part.commands().size());
+            List<Reply> partReplies = new ArrayList<>(part.commands().size());
             for (Command command : part.commands()) {
                 Transition transition = Protocol.apply(state, command, entry.leaderTime());
                 state = transition.state();
                 commands.incrementAndGet();
-                ofPart.add(transition.reply());
+                partReplies.add(transition.reply());
                 effects.addAll(transition.effects());
             }
-            replies.add(ofPart);
+            replies.add(partReplies);
         }
         CoordinatorState after = state;
         FeatureLevels.require(after.nodes().level(), "the cluster");
-        applied = new Applied(index, after);
-        observers.forEach(observer -> observer.applied(index, List.copyOf(effects), after));
+        appliedState = new AppliedState(index, after);
+        observers.forEach(observer -> observer.onApplied(index, List.copyOf(effects), after));
         for (int i = 0; i < parts.size(); i++) {
             reply(parts.get(i), replies.get(i));
         }
@@ -121,17 +121,17 @@ public final class Replica {
 
     /** Replaces the state with that of a snapshot, at startup or because this node has fallen behind. */
     public void install(long index, CoordinatorState state) {
-        requireAfter(index, applied.index());
-        applied = new Applied(index, state);
-        observers.forEach(observer -> observer.applied(index, List.of(), state));
+        requireAfter(index, appliedState.index());
+        appliedState = new AppliedState(index, state);
+        observers.forEach(observer -> observer.onApplied(index, List.of(), state));
     }
 
-    public void leading(long term) {
-        observers.forEach(observer -> observer.leading(term));
+    public void notifyLeaderReady(long term) {
+        observers.forEach(observer -> observer.onLeaderReady(term));
     }
 
-    public void notLeading() {
-        observers.forEach(LogObserver::notLeading);
+    public void notifyNotLeader() {
+        observers.forEach(LogObserver::onNotLeader);
     }
 
     /** Notifies the observers that a snapshot of the applied state is about to be written. Any thread may call this. */
@@ -143,9 +143,9 @@ public final class Replica {
         if (entry.incarnation() != incarnation || !entry.origin().equals(node)) {
             return;
         }
-        @Nullable Expected expected = waiting.remove(entry.sequence());
-        if (expected != null) {
-            expected.replies().complete(List.copyOf(replies));
+        @Nullable PendingAppend pending = waiting.remove(entry.sequence());
+        if (pending != null) {
+            pending.replies().complete(List.copyOf(replies));
         }
     }
 

@@ -38,7 +38,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * Whether other nodes have recently forwarded requests to this node. Their callers may be waiting for its next
      * entries.
      */
-    default boolean isAskedByOthers() {
+    default boolean hasForwardedRequests() {
         return false;
     }
 

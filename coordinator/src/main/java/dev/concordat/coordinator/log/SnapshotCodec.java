@@ -57,8 +57,8 @@ public final class SnapshotCodec {
                     .writeDelimitedTo(checked);
             records++;
         }
-        for (var ofParticipant : state.directory().instances().values()) {
-            for (Instance instance : ofParticipant.values()) {
+        for (var instances : state.directory().instances().values()) {
+            for (Instance instance : instances.values()) {
                 SnapshotRecord.newBuilder()
                         .setInstance(encode(instance))
                         .build()
@@ -102,7 +102,7 @@ public final class SnapshotCodec {
             List<ClusterNode> nodes = new ArrayList<>();
             LockTableCodec locks = new LockTableCodec();
             while (true) {
-                int before = (int) checked.getChecksum().getValue();
+                int checksum = (int) checked.getChecksum().getValue();
                 SnapshotRecord record = next(checked);
                 switch (record.getKindCase()) {
                     case TRANSACTION -> transactions.add(TransactionDecoder.decode(record.getTransaction()));
@@ -122,7 +122,7 @@ public final class SnapshotCodec {
                                 + outages.size()
                                 + nodes.size()
                                 + locks.records();
-                        verify(record.getTrailer(), records, before);
+                        verify(record.getTrailer(), records, checksum);
                         return restore(header, transactions, summaries, instances, outages, nodes)
                                 .withRestoredLocks(locks.table());
                     }
@@ -153,7 +153,7 @@ public final class SnapshotCodec {
     }
 
     private static SnapshotRecord next(InputStream in) throws IOException {
-        byte @Nullable [] record = Delimited.next(in);
+        byte @Nullable [] record = DelimitedReader.next(in);
         if (record == null) {
             throw new UnreadableLogException("the snapshot ends without its trailer");
         }

@@ -39,12 +39,12 @@ final class TransactionDecoder {
     static GlobalTransaction decode(TransactionRecord from) {
         Header header = new Header(
                 new TransactionId(from.getId()),
-                from.hasName() ? ValueCodec.once(from.getName()) : null,
+                from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 from.hasDeadlineMillis() ? new LogTime(from.getDeadlineMillis()) : null,
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null,
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
-        Branches branches = new Branches(ValueCodec.each(from.getBranchesList(), TransactionDecoder::decode));
-        Timeline timeline = new Timeline(ValueCodec.each(from.getTimelineList(), TransactionDecoder::decode));
+        Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
+        Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
             case ACTIVE -> new Active(header, branches, timeline);
             case COMMITTING ->
@@ -76,8 +76,8 @@ final class TransactionDecoder {
 
     private static Outline decode(OutlineRecord from) {
         return new Outline(
-                from.hasName() ? ValueCodec.once(from.getName()) : null,
-                from.hasOwner() ? ValueCodec.once(from.getOwner()) : null,
+                from.hasName() ? ValueCodec.intern(from.getName()) : null,
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
                 from.hasReason() ? ValueCodec.decode(from.getReason()) : null,
                 new Branches(from.getBranchesList().stream()
                         .map(TransactionDecoder::decode)
@@ -118,11 +118,11 @@ final class TransactionDecoder {
     private static Branch decode(BranchRecord from) {
         DeliveryRecord delivery = new DeliveryRecord(
                 from.getAttempts(),
-                from.hasLastError() ? ValueCodec.once(from.getLastError()) : null,
+                from.hasLastError() ? ValueCodec.intern(from.getLastError()) : null,
                 from.hasNextAttemptAtMillis() ? new LogTime(from.getNextAttemptAtMillis()) : null,
                 from.hasAcknowledgedAtMillis() ? new LogTime(from.getAcknowledgedAtMillis()) : null);
         return new Branch(
-                KnownSpecs.decode(from.getSpec()),
+                BranchSpecCache.decode(from.getSpec()),
                 decode(from.getState()),
                 delivery,
                 from.hasResolution() ? ValueCodec.decode(from.getResolution()) : null);

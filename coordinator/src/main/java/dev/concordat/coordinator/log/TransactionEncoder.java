@@ -27,105 +27,105 @@ final class TransactionEncoder {
     private TransactionEncoder() {}
 
     static TransactionRecord encode(GlobalTransaction transaction) {
-        TransactionRecord.Builder to = TransactionRecord.newBuilder();
-        addHeader(transaction.header(), to);
-        transaction.branches().all().forEach(branch -> to.addBranches(encode(branch)));
-        transaction.timeline().events().forEach(event -> to.addTimeline(encode(event)));
+        TransactionRecord.Builder builder = TransactionRecord.newBuilder();
+        addHeader(transaction.header(), builder);
+        transaction.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
+        transaction.timeline().events().forEach(event -> builder.addTimeline(encode(event)));
         switch (transaction) {
-            case Active it -> to.setActive(TransactionRecord.Active.getDefaultInstance());
-            case Committing it ->
-                to.setCommitting(TransactionRecord.Committing.newBuilder()
-                        .setDecidedAtMillis(it.decidedAt().millis()));
-            case Aborting it ->
-                to.setAborting(TransactionRecord.Aborting.newBuilder()
-                        .setReason(ValueCodec.encode(it.reason()))
-                        .setDecidedAtMillis(it.decidedAt().millis()));
-            case Committed it ->
-                to.setCommitted(TransactionRecord.Committed.newBuilder()
-                        .setDecidedAtMillis(it.decidedAt().millis())
-                        .setCompletedAtMillis(it.completedAt().millis()));
-            case Aborted it ->
-                to.setAborted(TransactionRecord.Aborted.newBuilder()
-                        .setReason(ValueCodec.encode(it.reason()))
-                        .setDecidedAtMillis(it.decidedAt().millis())
-                        .setCompletedAtMillis(it.completedAt().millis()));
+            case Active phase -> builder.setActive(TransactionRecord.Active.getDefaultInstance());
+            case Committing phase ->
+                builder.setCommitting(TransactionRecord.Committing.newBuilder()
+                        .setDecidedAtMillis(phase.decidedAt().millis()));
+            case Aborting phase ->
+                builder.setAborting(TransactionRecord.Aborting.newBuilder()
+                        .setReason(ValueCodec.encode(phase.reason()))
+                        .setDecidedAtMillis(phase.decidedAt().millis()));
+            case Committed phase ->
+                builder.setCommitted(TransactionRecord.Committed.newBuilder()
+                        .setDecidedAtMillis(phase.decidedAt().millis())
+                        .setCompletedAtMillis(phase.completedAt().millis()));
+            case Aborted phase ->
+                builder.setAborted(TransactionRecord.Aborted.newBuilder()
+                        .setReason(ValueCodec.encode(phase.reason()))
+                        .setDecidedAtMillis(phase.decidedAt().millis())
+                        .setCompletedAtMillis(phase.completedAt().millis()));
         }
-        return to.build();
+        return builder.build();
     }
 
     static EndedRecord encode(SummaryBlock block) {
-        EndedRecord.Builder to = EndedRecord.newBuilder();
+        EndedRecord.Builder builder = EndedRecord.newBuilder();
         for (Outline outline : block.outlines()) {
-            to.addOutlines(encode(outline));
+            builder.addOutlines(encode(outline));
         }
-        block.ids().forEach(to::addIds);
+        block.ids().forEach(builder::addIds);
         long[] times = block.times().toArray();
         for (int i = 0; i < times.length; i += 2) {
-            to.addTimes(times[i]).addTimes(times[i + 1] - times[i]);
+            builder.addTimes(times[i]).addTimes(times[i + 1] - times[i]);
         }
-        block.kinds().forEach(to::addKinds);
-        return to.build();
+        block.outlineIndexes().forEach(builder::addKinds);
+        return builder.build();
     }
 
     private static OutlineRecord encode(Outline outline) {
-        OutlineRecord.Builder to = OutlineRecord.newBuilder();
+        OutlineRecord.Builder builder = OutlineRecord.newBuilder();
         if (outline.name() != null) {
-            to.setName(outline.name());
+            builder.setName(outline.name());
         }
         if (outline.owner() != null) {
-            to.setOwner(outline.owner());
+            builder.setOwner(outline.owner());
         }
         if (outline.reason() != null) {
-            to.setReason(ValueCodec.encode(outline.reason()));
+            builder.setReason(ValueCodec.encode(outline.reason()));
         }
-        outline.branches().all().forEach(branch -> to.addBranches(encode(branch)));
-        return to.build();
+        outline.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
+        return builder.build();
     }
 
-    private static void addHeader(Header header, TransactionRecord.Builder to) {
-        to.setId(header.id().value());
+    private static void addHeader(Header header, TransactionRecord.Builder builder) {
+        builder.setId(header.id().value());
         if (header.name() != null) {
-            to.setName(header.name());
+            builder.setName(header.name());
         }
         if (header.deadline() != null) {
-            to.setDeadlineMillis(header.deadline().millis());
+            builder.setDeadlineMillis(header.deadline().millis());
         }
         if (header.owner() != null) {
-            to.setOwner(header.owner());
+            builder.setOwner(header.owner());
         }
         if (header.trace() != null) {
-            to.setTrace(header.trace().toString());
+            builder.setTrace(header.trace().toString());
         }
     }
 
     private static BranchRecord encode(Branch branch) {
         DeliveryRecord delivery = branch.delivery();
-        BranchRecord.Builder to = BranchRecord.newBuilder()
+        BranchRecord.Builder builder = BranchRecord.newBuilder()
                 .setSpec(ValueCodec.encode(branch.spec()))
                 .setState(encode(branch.state()))
                 .setAttempts(delivery.attempts());
         if (delivery.lastError() != null) {
-            to.setLastError(delivery.lastError());
+            builder.setLastError(delivery.lastError());
         }
         if (delivery.nextAttemptAt() != null) {
-            to.setNextAttemptAtMillis(delivery.nextAttemptAt().millis());
+            builder.setNextAttemptAtMillis(delivery.nextAttemptAt().millis());
         }
         if (delivery.acknowledgedAt() != null) {
-            to.setAcknowledgedAtMillis(delivery.acknowledgedAt().millis());
+            builder.setAcknowledgedAtMillis(delivery.acknowledgedAt().millis());
         }
         if (branch.resolution() != null) {
-            to.setResolution(ValueCodec.encode(branch.resolution()));
+            builder.setResolution(ValueCodec.encode(branch.resolution()));
         }
-        return to.build();
+        return builder.build();
     }
 
     private static EventRecord encode(TransactionEvent event) {
-        EventRecord.Builder to =
+        EventRecord.Builder builder =
                 EventRecord.newBuilder().setAtMillis(event.at().millis()).setKind(encode(event.kind()));
         if (event.detail() != null) {
-            to.setDetail(event.detail());
+            builder.setDetail(event.detail());
         }
-        return to.build();
+        return builder.build();
     }
 
     private static BranchStateRecord encode(BranchState state) {

@@ -29,17 +29,17 @@ final class ValueCodec {
     private ValueCodec() {}
 
     /** Interns a string that many transactions share, so that the JVM keeps one copy while any of them is retained. */
-    static String once(String text) {
+    static String intern(String text) {
         return text.intern();
     }
 
     /** Maps a list without a stream, because this runs for every transaction in the log. */
-    static <T, R> List<R> each(List<T> from, Function<T, R> decoder) {
-        List<R> all = new ArrayList<>(from.size());
-        for (T one : from) {
-            all.add(decoder.apply(one));
+    static <T, R> List<R> mapAll(List<T> from, Function<T, R> decoder) {
+        List<R> mapped = new ArrayList<>(from.size());
+        for (T element : from) {
+            mapped.add(decoder.apply(element));
         }
-        return all;
+        return mapped;
     }
 
     static DurationRecord encode(Duration duration) {
@@ -82,11 +82,11 @@ final class ValueCodec {
 
     static BranchSpec decode(BranchSpecRecord spec) {
         return new BranchSpec(
-                new BranchId(once(spec.getBranch())),
-                new ParticipantName(once(spec.getParticipant())),
-                spec.hasCallback() ? once(spec.getCallback()) : null,
+                new BranchId(intern(spec.getBranch())),
+                new ParticipantName(intern(spec.getParticipant())),
+                spec.hasCallback() ? intern(spec.getCallback()) : null,
                 spec.hasVote() ? decode(spec.getVote()) : null,
-                spec.hasInstance() ? once(spec.getInstance()) : null);
+                spec.hasInstance() ? intern(spec.getInstance()) : null);
     }
 
     static ResolutionRecord encode(Resolution resolution) {
@@ -143,24 +143,24 @@ final class ValueCodec {
         };
     }
 
-    private static FoundRecord encode(Resolution.Found found) {
-        return switch (found) {
+    private static FoundRecord encode(Resolution.VerifiedOutcome verifiedOutcome) {
+        return switch (verifiedOutcome) {
             case COMMITTED -> FoundRecord.FOUND_COMMITTED;
             case ABORTED -> FoundRecord.FOUND_ABORTED;
         };
     }
 
-    private static Resolution.Found decode(FoundRecord found) {
+    private static Resolution.VerifiedOutcome decode(FoundRecord found) {
         return switch (found) {
-            case FOUND_COMMITTED -> Resolution.Found.COMMITTED;
-            case FOUND_ABORTED -> Resolution.Found.ABORTED;
+            case FOUND_COMMITTED -> Resolution.VerifiedOutcome.COMMITTED;
+            case FOUND_ABORTED -> Resolution.VerifiedOutcome.ABORTED;
             case FOUND_UNSPECIFIED, UNRECOGNIZED -> throw unknown("operator's finding");
         };
     }
 
-    static UnreadableLogException unknown(String what) {
+    static UnreadableLogException unknown(String description) {
         return new UnreadableLogException(
-                "this version does not know the " + what + "; was it written by a newer one?");
+                "this version does not know the " + description + "; was it written by a newer one?");
     }
 
     static NodeRecord encode(ClusterNode from) {

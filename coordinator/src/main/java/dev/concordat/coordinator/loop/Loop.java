@@ -21,7 +21,7 @@ public final class Loop implements AutoCloseable {
     }
 
     /** The pause after a failure, which keeps a persistent failure from flooding the log and the CPU. */
-    static final Duration PAUSE = Duration.ofMillis(100);
+    static final Duration FAILURE_PAUSE = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(Loop.class);
 
@@ -54,24 +54,24 @@ public final class Loop implements AutoCloseable {
                 step.run();
             } catch (InterruptedException interrupted) {
                 log.atTrace().setCause(interrupted).log("a loop was closed, as nobody else interrupts it");
-            } catch (Throwable broken) {
-                recover(broken);
+            } catch (Throwable failure) {
+                recover(failure);
             }
         }
     }
 
     /** Logs the failure and cleans up. A second failure here does not end the loop either. */
-    private void recover(Throwable broken) {
+    private void recover(Throwable failure) {
         try {
             log.atError()
-                    .setCause(broken)
+                    .setCause(failure)
                     .addKeyValue("loop", thread.getName())
                     .log("A background loop failed unexpectedly and continues");
             afterFailure.run();
-        } catch (Throwable again) {
-            broken.addSuppressed(again);
+        } catch (Throwable secondFailure) {
+            failure.addSuppressed(secondFailure);
         } finally {
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(FAILURE_PAUSE.toNanos());
         }
     }
 

@@ -43,9 +43,9 @@ final class CoordinatorMeters implements AppliedListener {
     private final Map<AbortReason, Counter> aborted = new EnumMap<>(AbortReason.class);
 
     /** Caches the result for the gauges of one scrape. The reference is weak so that an old state can be collected. */
-    private volatile Seen seen = new Seen(new WeakReference<>(null), new Owed(0, null));
+    private volatile CachedSummary cache = new CachedSummary(new WeakReference<>(null), new OutstandingDeliveries(0, null));
 
-    private record Seen(WeakReference<CoordinatorState> state, Owed owed) {}
+    private record CachedSummary(WeakReference<CoordinatorState> state, OutstandingDeliveries outstanding) {}
 
     CoordinatorMeters(
             MeterRegistry registry, ReplicatedLog log, AppliedFeed feed, NodeVitals vitals, InstantSource clock) {
@@ -56,27 +56,27 @@ final class CoordinatorMeters implements AppliedListener {
         for (AbortReason reason : AbortReason.values()) {
             aborted.put(reason, counter(Decision.ABORT, reason.wireName()));
         }
-        ofTheState();
-        ofLocks();
-        ofTheLog(vitals);
-        ofDiskAndMemory(vitals);
+        registerStateGauges();
+        registerLockGauges();
+        registerLogGauges(vitals);
+        registerResourceGauges(vitals);
         feed.subscribe(this);
     }
 
-    private void ofTheState() {
+    private void registerStateGauges() {
         gauge(
                 CoordinatorMetric.UNFINISHED,
                 () -> log.applied().table().unfinished().size());
         gauge(CoordinatorMetric.OUTSTANDING, () -> log.applied().countOutstanding());
-        gauge(CoordinatorMetric.HAZARDS, () -> owed().hazards());
-        gauge(CoordinatorMetric.OLDEST_DECISION, () -> secondsSince(owed().oldestDecision()));
+        gauge(CoordinatorMetric.HAZARDS, () -> outstanding().hazards());
+        gauge(CoordinatorMetric.OLDEST_DECISION, () -> secondsSince(outstanding().oldestDecision()));
         gauge(
                 CoordinatorMetric.UNREACHABLE,
                 () -> log.applied().directory().outages().size());
         gauge(CoordinatorMetric.FEATURE_LEVEL, () -> log.applied().nodes().level());
     }
 
-    private void ofLocks() {
+    private void registerLockGauges() {
         gauge(CoordinatorMetric.LOCKS_HELD, () -> log.applied().locks().locks().size());
         gauge(
                 CoordinatorMetric.LOCKS_WAITING,
@@ -93,33 +93,33 @@ final class CoordinatorMeters implements AppliedListener {
                 .orElse(null));
     }
 
-    private void ofTheLog(NodeVitals vitals) {
+    private void registerLogGauges(NodeVitals vitals) {
         gauge(CoordinatorMetric.LOG_APPLIED_INDEX, () -> log.status().indices().applied());
-        gauge(CoordinatorMetric.LOG_BEHIND, vitals::behind);
+        gauge(CoordinatorMetric.LOG_BEHIND, vitals::applyLag);
         gauge(CoordinatorMetric.LOG_LEADER, () -> log.status().ready() ? 1 : 0);
         gauge(CoordinatorMetric.LOG_LEADER_KNOWN, () -> log.status().leader() == null ? 0 : 1);
         gauge(CoordinatorMetric.FOLLOWER_LAG, () -> followerLag(log.status()));
     }
 
-    private void ofDiskAndMemory(NodeVitals vitals) {
-        gauge(CoordinatorMetric.DISK_FREE, () -> of(vitals.disk(), NodeVitals.Disk::freeBytes));
-        gauge(CoordinatorMetric.DISK_FLOOR, () -> of(vitals.disk(), NodeVitals.Disk::floorBytes));
-        gauge(CoordinatorMetric.HEAP_FREE, () -> of(vitals.heap(), NodeVitals.Heap::freeBytes));
-        gauge(CoordinatorMetric.HEAP_FLOOR, () -> of(vitals.heap(), NodeVitals.Heap::floorBytes));
+    private void registerResourceGauges(NodeVitals vitals) {
+        gauge(CoordinatorMetric.DISK_FREE, () -> bytesOrUnknown(vitals.disk(), NodeVitals.Disk::freeBytes));
+        gauge(CoordinatorMetric.DISK_FLOOR, () -> bytesOrUnknown(vitals.disk(), NodeVitals.Disk::thresholdBytes));
+        gauge(CoordinatorMetric.HEAP_FREE, () -> bytesOrUnknown(vitals.heap(), NodeVitals.Heap::freeBytes));
+        gauge(CoordinatorMetric.HEAP_FLOOR, () -> bytesOrUnknown(vitals.heap(), NodeVitals.Heap::thresholdBytes));
     }
 
-    private static <T> double of(@Nullable T seen, ToDoubleFunction<T> bytes) {
-        return seen == null ? -1 : bytes.applyAsDouble(seen);
+    private static <T> double bytesOrUnknown(@Nullable T measurement, ToDoubleFunction<T> bytes) {
+        return measurement == null ? -1 : bytes.applyAsDouble(measurement);
     }
 
-    private Owed owed() {
+    private OutstandingDeliveries outstanding() {
         CoordinatorState state = log.applied();
-        Seen known = seen;
-        if (!known.state().refersTo(state)) {
-            known = new Seen(new WeakReference<>(state), Owed.in(state));
-            seen = known;
+        CachedSummary cached = cache;
+        if (!cached.state().refersTo(state)) {
+            cached = new CachedSummary(new WeakReference<>(state), OutstandingDeliveries.of(state));
+            cache = cached;
         }
-        return known.owed();
+        return cached.outstanding();
     }
 
     private double secondsSince(@Nullable LogTime decided) {
@@ -154,7 +154,7 @@ final class CoordinatorMeters implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {
                 counterOf(completed).increment();
@@ -170,8 +170,8 @@ final class CoordinatorMeters implements AppliedListener {
     }
 
     @Override
-    public void leading(CoordinatorState state) {}
+    public void onLeaderReady(CoordinatorState state) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 }

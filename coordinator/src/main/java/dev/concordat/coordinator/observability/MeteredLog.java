@@ -57,8 +57,8 @@ public final class MeteredLog implements ReplicatedLog {
     }
 
     @Override
-    public boolean isAskedByOthers() {
-        return log.isAskedByOthers();
+    public boolean hasForwardedRequests() {
+        return log.hasForwardedRequests();
     }
 
     @Override

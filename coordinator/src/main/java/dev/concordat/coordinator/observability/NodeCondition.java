@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record NodeCondition(Kind kind, String detail) {
 
     /** The number of unapplied entries above which this node's responses are too stale to be useful. */
-    static final long FAR_BEHIND = 1_000;
+    static final long MAX_APPLY_LAG = 1_000;
 
     enum Kind {
         READY,
@@ -47,43 +47,43 @@ record NodeCondition(Kind kind, String detail) {
      * @param now this node's time
      */
     static NodeCondition of(LogStatus status, NodeVitals vitals, Instant lostUntil, Instant now) {
-        @Nullable String stuck = vitals.stuck();
+        @Nullable String stuck = vitals.stuckReason();
         if (stuck != null) {
             return new NodeCondition(Kind.SICK, "log: " + stuck);
         }
-        if (status.role() == LogStatus.Role.JOINING) {
+        if (status.role() == LogStatus.RaftRole.JOINING) {
             return new NodeCondition(
                     Kind.NOT_A_MEMBER,
                     "this node is not a member yet: add it by PUT /v1/cluster/members/" + status.node()
                             + " on a member");
         }
-        if (status.role() == LogStatus.Role.REMOVED) {
+        if (status.role() == LogStatus.RaftRole.REMOVED) {
             return new NodeCondition(
                     Kind.NOT_A_MEMBER,
                     "this node was removed from its cluster and can be shut down: a replacement needs another"
                             + " concordat.node-id and an empty concordat.data-dir");
         }
-        if (status.role() == LogStatus.Role.DOWN) {
+        if (status.role() == LogStatus.RaftRole.DOWN) {
             return new NodeCondition(Kind.STARTING, "this node's log is starting or stopping");
         }
-        if (status.leader() == null || status.role() == LogStatus.Role.CANDIDATE) {
+        if (status.leader() == null || status.role() == LogStatus.RaftRole.CANDIDATE) {
             return new NodeCondition(
                     Kind.NO_LEADER,
                     "no leader is known: nothing can be decided until a majority of the nodes can talk to each other");
         }
-        if (status.role() == LogStatus.Role.LEADER && !status.ready()) {
+        if (status.role() == LogStatus.RaftRole.LEADER && !status.ready()) {
             return new NodeCondition(Kind.STARTING, "this node is the leader and is still applying earlier entries");
         }
-        if (vitals.behind() > FAR_BEHIND) {
-            return new NodeCondition(Kind.CATCHING_UP, vitals.behind() + " committed entries are not applied here yet");
+        if (vitals.applyLag() > MAX_APPLY_LAG) {
+            return new NodeCondition(Kind.CATCHING_UP, vitals.applyLag() + " committed entries are not applied here yet");
         }
-        if (status.role() == LogStatus.Role.LEADER && vitals.commitIsStalled()) {
+        if (status.role() == LogStatus.RaftRole.LEADER && vitals.isCommitStalled()) {
             return new NodeCondition(
                     Kind.NO_LEADER,
                     "this node is the leader but cannot commit, because no majority acknowledges its entries; it"
                             + " reconnects to its followers and steps down if that does not help");
         }
-        if (status.role() != LogStatus.Role.LEADER && !vitals.leaderConfirmed()) {
+        if (status.role() != LogStatus.RaftRole.LEADER && !vitals.isLeaderConfirmed()) {
             return new NodeCondition(
                     Kind.NO_LEADER,
                     "the leader " + status.leader() + " does not confirm reads of this node: it is unreachable, cannot"

@@ -21,7 +21,7 @@ final class StuckHealth implements HealthIndicator {
 
     @Override
     public Health health() {
-        @Nullable String stuck = vitals.stuck();
+        @Nullable String stuck = vitals.stuckReason();
         return stuck == null
                 ? Health.up().build()
                 : Health.down().withDetail("detail", stuck).build();

@@ -30,14 +30,14 @@ final class BranchController {
 
     private final Coordinator coordinator;
     private final Identifiers identifiers;
-    private final BranchIntake intake;
-    private final Views views;
+    private final BranchRequestConverter branchConverter;
+    private final ViewMapper viewMapper;
 
-    BranchController(Coordinator coordinator, Identifiers identifiers, BranchIntake intake, Views views) {
+    BranchController(Coordinator coordinator, Identifiers identifiers, BranchRequestConverter branchConverter, ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
-        this.intake = intake;
-        this.views = views;
+        this.branchConverter = branchConverter;
+        this.viewMapper = viewMapper;
     }
 
     @PostMapping("/v1/transactions/{id}/branches")
@@ -51,15 +51,15 @@ final class BranchController {
     ResponseEntity<BranchView> enlist(
             @PathVariable String id, @RequestBody BranchRequest request, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
-        BranchSpec spec = intake.accept(request);
+        BranchSpec spec = branchConverter.convert(request);
         Reply.Accepted accepted =
-                Rejections.accepted(coordinator.enlist(transaction, spec, Requesters.enlisting(http, spec)));
+                Rejections.acceptedOrThrow(coordinator.enlist(transaction, spec, Requesters.forEnlistment(http, spec)));
         Branch branch = accepted.transaction().branches().find(spec.branch());
         if (branch == null) {
             throw new IllegalStateException("the branch just enlisted is not there");
         }
         boolean isNew = accepted.changed() && wasJustEnlisted(accepted.transaction());
-        return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK).body(views.of(branch));
+        return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK).body(viewMapper.of(branch));
     }
 
     /** The reply holds the transaction's state right after this command, so the last event is the command's own. */

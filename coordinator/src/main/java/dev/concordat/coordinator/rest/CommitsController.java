@@ -5,7 +5,7 @@ import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Requester;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.web.Parts;
+import dev.concordat.coordinator.web.BatchItems;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
@@ -31,17 +31,17 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Transactions")
 final class CommitsController {
 
-    private static final Executor THREADS =
+    private static final Executor EXECUTOR =
             task -> Thread.ofVirtual().name("commit").start(task);
 
     private final TransactionController transactions;
-    private final Parts parts;
-    private final AdmissionLimiter workload;
+    private final BatchItems batchItems;
+    private final AdmissionLimiter admissionLimiter;
 
-    CommitsController(TransactionController transactions, Parts parts, AdmissionLimiter workload) {
-        this.workload = workload;
+    CommitsController(TransactionController transactions, BatchItems batchItems, AdmissionLimiter admissionLimiter) {
+        this.admissionLimiter = admissionLimiter;
         this.transactions = transactions;
-        this.parts = parts;
+        this.batchItems = batchItems;
     }
 
     @PostMapping("/v1/commits")
@@ -54,41 +54,41 @@ final class CommitsController {
                     + " the header Concordat-Await the request waits briefly for them.")
     @ApiResponse(responseCode = "200", description = "a result for each commit, in request order")
     CommitsResponse commits(@RequestBody CommitsRequest request, HttpServletRequest http) {
-        List<PendingCall<GroupedAnswer>> begun = new ArrayList<>();
+        List<PendingCall<GroupedAnswer>> pending = new ArrayList<>();
         for (GroupedCommit commit : request.commits()) {
-            begun.add(begin(commit, http, begun.isEmpty()));
+            pending.add(begin(commit, http, pending.isEmpty()));
         }
-        List<Supplier<GroupedAnswer>> answers = new ArrayList<>();
-        boolean areThere = true;
-        for (PendingCall<GroupedAnswer> each : begun) {
-            GroupedAnswer soon = each.soon();
-            answers.add(soon == null ? later(each) : () -> soon);
-            areThere &= soon != null;
+        List<Supplier<GroupedAnswer>> results = new ArrayList<>();
+        boolean allComplete = true;
+        for (PendingCall<GroupedAnswer> call : pending) {
+            GroupedAnswer result = call.awaitFirstEntry();
+            results.add(result == null ? defer(call) : () -> result);
+            allComplete &= result != null;
         }
-        return new CommitsResponse(areThere ? all(answers) : workload.whileWaiting(() -> all(answers)));
+        return new CommitsResponse(allComplete ? awaitAll(results) : admissionLimiter.runWithoutPermits(() -> awaitAll(results)));
     }
 
-    private static List<GroupedAnswer> all(List<Supplier<GroupedAnswer>> answers) {
-        return answers.stream().map(Supplier::get).toList();
+    private static List<GroupedAnswer> awaitAll(List<Supplier<GroupedAnswer>> results) {
+        return results.stream().map(Supplier::get).toList();
     }
 
     /**
      * Defers the result. The few commits that need more than one entry and a wait run on their own threads, so that
      * they do not delay the other decisions.
      */
-    private Supplier<GroupedAnswer> later(PendingCall<GroupedAnswer> begun) {
-        return begun.isUnderWay()
-                ? begun::end
-                : CompletableFuture.supplyAsync(() -> workload.alsoWorkOn(begun::end), THREADS)::join;
+    private Supplier<GroupedAnswer> defer(PendingCall<GroupedAnswer> pending) {
+        return pending.isInFlight()
+                ? pending::await
+                : CompletableFuture.supplyAsync(() -> admissionLimiter.runWithExtraPermit(pending::await), EXECUTOR)::join;
     }
 
     private PendingCall<GroupedAnswer> begin(GroupedCommit commit, HttpServletRequest http, boolean first) {
-        CommitRequest alone = new CommitRequest(null, commit.branches(), "decision");
-        Requester asker = Requesters.of(http, commit.traceparent());
-        return parts.begin(
+        CommitRequest single = new CommitRequest(null, commit.branches(), "decision");
+        Requester requester = Requesters.of(http, commit.traceparent());
+        return batchItems.begin(
                 Callers.of(http),
                 first,
                 TransactionId.parse(commit.transaction()),
-                () -> transactions.beginCommit(commit.transaction(), alone, asker, http));
+                () -> transactions.beginCommit(commit.transaction(), single, requester, http));
     }
 }

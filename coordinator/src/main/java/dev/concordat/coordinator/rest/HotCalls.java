@@ -19,7 +19,7 @@ import org.springframework.http.HttpMethod;
 @Configuration(proxyBeanMethods = false)
 class HotCalls {
 
-    private static final List<Role> LOCKING = List.of(Role.CLIENT, Role.PARTICIPANT);
+    private static final List<Role> LOCK_ROLES = List.of(Role.CLIENT, Role.PARTICIPANT);
 
     @Bean
     HotCall<CommitRequest> commitOften(TransactionController transactions) {
@@ -38,14 +38,14 @@ class HotCalls {
                 HttpMethod.PUT,
                 "/v1/transactions/{id}/locks",
                 null,
-                LOCKING,
+                LOCK_ROLES,
                 TransactionLocksRequest.class,
                 locks::acquireForTransaction);
     }
 
     @Bean
     HotCall<TimedLockRequest> lockOften(LockController locks) {
-        return new HotCall<>(HttpMethod.PUT, "/v1/locks/{name}", null, LOCKING, TimedLockRequest.class, locks::acquire);
+        return new HotCall<>(HttpMethod.PUT, "/v1/locks/{name}", null, LOCK_ROLES, TimedLockRequest.class, locks::acquire);
     }
 
     @Bean
@@ -54,11 +54,11 @@ class HotCalls {
                 HttpMethod.DELETE,
                 "/v1/locks/{name}",
                 Pattern.compile("token=[0-9]+"),
-                LOCKING,
+                LOCK_ROLES,
                 NoContent.class,
-                (name, none, http) -> {
+                (name, emptyBody, http) -> {
                     locks.release(name, http.getParameter("token"), http);
-                    return none;
+                    return emptyBody;
                 });
     }
 

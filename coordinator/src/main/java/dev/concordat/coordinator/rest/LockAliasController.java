@@ -95,7 +95,7 @@ final class LockAliasController {
     }
 
     private static String valid(@Nullable String name) {
-        return Identifiers.valid("the query parameter name", name == null ? "" : name, LockName::new)
+        return Identifiers.parse("the query parameter name", name == null ? "" : name, LockName::new)
                 .value();
     }
 }

@@ -55,7 +55,7 @@ final class LockController {
     private static final int MAX_PAGE = 500;
 
     /** A page ends early once it lists this many waiters, which bounds the size of the response. */
-    private static final int MAX_WAITERS_OF_PAGE = 8_192;
+    private static final int MAX_WAITERS_PER_PAGE = 8_192;
 
     private final LockService locks;
     private final Identifiers identifiers;
@@ -85,9 +85,9 @@ final class LockController {
                 () -> ClientConnection.isClosed(http));
         LockViews views = views(http);
         List<LockView> granted =
-                LockProblems.accepted(reply, views).stream().map(views::granted).toList();
-        GlobalTransaction known = views.state().table().find(transaction);
-        LogTime deadline = known == null ? null : known.header().deadline();
+                LockProblems.locksOrThrow(reply, views).stream().map(views::granted).toList();
+        GlobalTransaction stored = views.state().table().find(transaction);
+        LogTime deadline = stored == null ? null : stored.header().deadline();
         return new TransactionLocksView(
                 transaction.value(),
                 Objects.requireNonNullElse(deadline, views.state().now()).instant(),
@@ -104,7 +104,7 @@ final class LockController {
             Requesters.participant(http, new ParticipantName(request.participant()));
             return null;
         }
-        boolean exempt = !caller.hasAny(Role.CLIENT)
+        boolean exempt = !caller.hasAnyRole(Role.CLIENT)
                 || (caller.isOperator() && locks.applied().table().find(id) != null);
         return exempt ? null : principal(http);
     }
@@ -125,7 +125,7 @@ final class LockController {
                         () -> ClientConnection.isClosed(http))
                 : locks.apply(new LockOperation.Renew(lock, holder, request.token(), request.ttl()));
         LockViews views = views(http);
-        return views.granted(LockProblems.accepted(reply, views).getFirst());
+        return views.granted(LockProblems.locksOrThrow(reply, views).getFirst());
     }
 
     @DeleteMapping("/v1/locks/{name}")
@@ -136,10 +136,10 @@ final class LockController {
     void release(@PathVariable String name, @RequestParam @Nullable String token, HttpServletRequest http) {
         LockName lock = lockName(name);
         long current =
-                Identifiers.valid("the query parameter token", token == null ? "" : token, LockController::token);
+                Identifiers.parse("the query parameter token", token == null ? "" : token, LockController::token);
         Reply reply = locks.apply(new LockOperation.Release(
                 lock, current, principal(http), Requesters.of(http).operator()));
-        LockProblems.accepted(reply, views(http));
+        LockProblems.locksOrThrow(reply, views(http));
     }
 
     @GetMapping("/v1/locks/{name}")
@@ -147,16 +147,16 @@ final class LockController {
     @Operation(operationId = "getLock", summary = "Show a lock with its holder and its waiters")
     @ApiResponse(responseCode = "200", description = "the lock")
     LockView get(@PathVariable String name, HttpServletRequest http) {
-        LockName wanted = lockName(name);
+        LockName requested = lockName(name);
         LockViews views = new LockViews(locks.read(), Callers.of(http));
-        Lock lock = views.state().locks().find(wanted);
+        Lock lock = views.state().locks().find(requested);
         if (lock == null) {
-            throw Problem.LOCK_NOT_HELD.because("Lock '" + wanted + "' has no holder.");
+            throw Problem.LOCK_NOT_HELD.because("Lock '" + requested + "' has no holder.");
         }
         if (!views.mayRead(lock.holder())) {
-            throw LockProblems.ofAnother(wanted);
+            throw LockProblems.notOwner(requested);
         }
-        return views.withWaiters(wanted);
+        return views.withWaiters(requested);
     }
 
     @GetMapping("/v1/locks")
@@ -169,11 +169,11 @@ final class LockController {
     LocksView list(
             @RequestParam @Nullable String limit, @RequestParam @Nullable String after, HttpServletRequest http) {
         int size = Parameters.limit(limit, DEFAULT_PAGE, MAX_PAGE);
-        LockName last = Parameters.parsed("after", after, LockName::new);
+        LockName last = Parameters.parseOptional("after", after, LockName::new);
         LockViews views = new LockViews(locks.read(), Callers.of(http));
         List<LockName> names = views.state().locks().names(last, size + 1);
         List<LockView> page = new ArrayList<>();
-        for (int waiters = 0; page.size() < Math.min(size, names.size()) && waiters < MAX_WAITERS_OF_PAGE; ) {
+        for (int waiters = 0; page.size() < Math.min(size, names.size()) && waiters < MAX_WAITERS_PER_PAGE; ) {
             LockName name = names.get(page.size());
             page.add(views.withWaiters(name));
             waiters += views.state().locks().waitersFor(name).size();
@@ -186,11 +186,11 @@ final class LockController {
     }
 
     private static String principal(HttpServletRequest http) {
-        return Objects.requireNonNullElse(Callers.of(http).principal(), Header.NO_NAME);
+        return Objects.requireNonNullElse(Callers.of(http).principal(), Header.ANONYMOUS);
     }
 
     private static LockName lockName(String text) {
-        return Identifiers.valid("the lock name in the path", text, LockName::new);
+        return Identifiers.parse("the lock name in the path", text, LockName::new);
     }
 
     private static long token(String text) {

@@ -22,7 +22,7 @@ final class LockProblems {
      *
      * @throws ProblemException if the operation was refused
      */
-    static List<Lock> accepted(Reply reply, LockViews views) {
+    static List<Lock> locksOrThrow(Reply reply, LockViews views) {
         if (reply instanceof Reply.Rejected rejected) {
             throw rejected.rejection() instanceof Rejection.AlreadyDecided decided
                     ? decided(decided.transaction())
@@ -40,8 +40,8 @@ final class LockProblems {
                 throw Problem.LOCK_LOST.because(
                         "Lock '" + lost.name() + "' has expired or was released, and may have had"
                                 + " another holder since: stop the work that it guarded, and acquire it again without a token.");
-            case LockResult.NotOwner not -> throw ofAnother(not.name());
-            case LockResult.LimitReached reached -> throw of(reached.limit());
+            case LockResult.NotOwner refusal -> throw notOwner(refusal.name());
+            case LockResult.LimitReached reached -> throw limitReached(reached.limit());
             case LockResult.Closed closed ->
                 throw Problem.UNAVAILABLE.because("No lock was acquired: the cluster was restored from a backup, and"
                         + " locks of the lost cluster may be in use until "
@@ -49,12 +49,12 @@ final class LockProblems {
         };
     }
 
-    static ProblemException ofAnother(LockName name) {
+    static ProblemException notOwner(LockName name) {
         return Problem.FORBIDDEN.because("Lock '" + name
                 + "' belongs to another principal: use the credentials that acquired it. Nothing was done.");
     }
 
-    static ProblemException of(LockResult.Limit limit) {
+    static ProblemException limitReached(LockResult.Limit limit) {
         String maximum = String.format(Locale.ROOT, "%,d", limit.maximum());
         return switch (limit) {
             case LOCKS_OF_TRANSACTION ->
@@ -79,11 +79,11 @@ final class LockProblems {
     }
 
     private static ProblemException decided(Decided transaction) {
-        AbortReason reason = Views.reasonOf(transaction);
+        AbortReason reason = ViewMapper.reasonOf(transaction);
         return reason == null
                 ? Problem.TRANSACTION_DECIDED
                         .because("The decision is to commit, so no lock can be added: use a new transaction.")
-                        .of(transaction.id())
+                        .withTransaction(transaction.id())
                 : TransactionController.aborted(transaction, reason);
     }
 }

@@ -40,7 +40,7 @@ record LockViews(CoordinatorState state, Caller caller) {
     boolean mayRead(LockHolder holder) {
         String owner = ownerOf(holder);
         return (owner == null && holder instanceof LockHolder.Transaction)
-                ? caller.hasAny(Role.VIEWER)
+                ? caller.hasAnyRole(Role.VIEWER)
                 : caller.mayRead(owner);
     }
 
@@ -69,10 +69,10 @@ record LockViews(CoordinatorState state, Caller caller) {
     }
 
     private LockWaiterView of(LockWaiter waiter) {
-        boolean shown = mayRead(waiter.holder());
+        boolean visible = mayRead(waiter.holder());
         return new LockWaiterView(
-                shown ? nameOf(waiter.holder()) : null,
-                shown ? transactionOf(waiter.holder()) : null,
+                visible ? nameOf(waiter.holder()) : null,
+                visible ? transactionOf(waiter.holder()) : null,
                 waiter.since().instant(),
                 waiter.until().instant());
     }
@@ -89,10 +89,10 @@ record LockViews(CoordinatorState state, Caller caller) {
 
     private @Nullable String ownerOf(LockHolder holder) {
         return switch (holder) {
-            case LockHolder.Timed timed -> timed.owner().equals(Header.NO_NAME) ? null : timed.owner();
+            case LockHolder.Timed timed -> timed.owner().equals(Header.ANONYMOUS) ? null : timed.owner();
             case LockHolder.Transaction transaction -> {
-                GlobalTransaction known = state.table().find(transaction.id());
-                yield known == null ? null : known.header().owner();
+                GlobalTransaction stored = state.table().find(transaction.id());
+                yield stored == null ? null : stored.header().owner();
             }
         };
     }

@@ -34,12 +34,12 @@ final class OperatorController {
 
     private final Coordinator coordinator;
     private final Identifiers identifiers;
-    private final Views views;
+    private final ViewMapper viewMapper;
 
-    OperatorController(Coordinator coordinator, Identifiers identifiers, Views views) {
+    OperatorController(Coordinator coordinator, Identifiers identifiers, ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
-        this.views = views;
+        this.viewMapper = viewMapper;
     }
 
     @PostMapping("/retry")
@@ -49,8 +49,8 @@ final class OperatorController {
             @PathVariable String id,
             @RequestBody(required = false) @Nullable NoContent body,
             HttpServletRequest request) {
-        String operator = Callers.operator(request).name();
-        return views.of(Rejections.transaction(coordinator.retry(identifiers.transaction(id), operator)));
+        String operator = Callers.requireOperator(request).name();
+        return viewMapper.of(Rejections.transactionOrThrow(coordinator.retry(identifiers.transaction(id), operator)));
     }
 
     @PostMapping("/branches/{branch}/resolve")
@@ -65,25 +65,25 @@ final class OperatorController {
             @PathVariable String branch,
             @RequestBody ResolveRequest body,
             HttpServletRequest request) {
-        String operator = Callers.operator(request).name();
+        String operator = Callers.requireOperator(request).name();
         TransactionId transaction = identifiers.transaction(id);
         BranchId branchId = identifiers.branch(branch);
-        Resolution.Found found = Resolution.Found.COMMITTED.wireName().equals(body.outcome())
-                ? Resolution.Found.COMMITTED
-                : Resolution.Found.ABORTED;
-        Resolution wanted = new Resolution(found, body.reason(), operator);
-        GlobalTransaction resolved = Rejections.transaction(coordinator.resolve(transaction, branchId, wanted));
-        Branch ended = resolved.branches().find(branchId);
+        Resolution.VerifiedOutcome outcome = Resolution.VerifiedOutcome.COMMITTED.wireName().equals(body.outcome())
+                ? Resolution.VerifiedOutcome.COMMITTED
+                : Resolution.VerifiedOutcome.ABORTED;
+        Resolution requested = new Resolution(outcome, body.reason(), operator);
+        GlobalTransaction resolved = Rejections.transactionOrThrow(coordinator.resolve(transaction, branchId, requested));
+        Branch resolvedBranch = resolved.branches().find(branchId);
         // A later request with a different resolution gets the same response, but must not be logged as the resolver.
-        if (ended != null && wanted.equals(ended.resolution())) {
+        if (resolvedBranch != null && requested.equals(resolvedBranch.resolution())) {
             LOGGER.atWarn()
                     .addKeyValue("transaction", transaction)
                     .addKeyValue("branch", branchId)
-                    .addKeyValue("outcome", found.wireName())
+                    .addKeyValue("outcome", outcome.wireName())
                     .addKeyValue("operator", operator)
                     .addKeyValue("reason", body.reason())
                     .log("Branch resolved by operator");
         }
-        return views.of(resolved);
+        return viewMapper.of(resolved);
     }
 }

@@ -53,20 +53,20 @@ final class OutcomeController {
                 .map(inquiry -> inquiry(inquiry, http))
                 .toList();
         List<Outcome> outcomes = coordinator.outcomes(inquiries);
-        List<BranchOutcome> answers = new ArrayList<>();
+        List<BranchOutcome> results = new ArrayList<>();
         for (int i = 0; i < inquiries.size(); i++) {
-            BranchInquiry asked = inquiries.get(i);
+            BranchInquiry current = inquiries.get(i);
             // A forgotten transaction stays forgotten, so any applied state that shows this is recent enough.
             boolean forgotten =
-                    outcomes.get(i) == Outcome.ABORT && coordinator.applied().isForgotten(asked.transaction());
-            answers.add(new BranchOutcome(
-                    asked.transaction().value(),
-                    asked.branch().value(),
+                    outcomes.get(i) == Outcome.ABORT && coordinator.applied().isForgotten(current.transaction());
+            results.add(new BranchOutcome(
+                    current.transaction().value(),
+                    current.branch().value(),
                     outcomes.get(i).wireName(),
                     forgotten ? cluster.value() : null,
-                    isResolved(asked) ? Boolean.TRUE : null));
+                    isResolved(current) ? Boolean.TRUE : null));
         }
-        return new OutcomesResponse(answers);
+        return new OutcomesResponse(results);
     }
 
     /** The applied state is at least as recent as the inquiry's read, and a resolution is never forgotten. */
@@ -79,11 +79,11 @@ final class OutcomeController {
     }
 
     private BranchInquiry inquiry(Inquiry inquiry, HttpServletRequest http) {
-        ParticipantName named = inquiry.participant() == null ? null : new ParticipantName(inquiry.participant());
+        ParticipantName participant = inquiry.participant() == null ? null : new ParticipantName(inquiry.participant());
         return new BranchInquiry(
-                identifiers.present(TransactionId.parse(inquiry.transaction())),
+                identifiers.requireNotFuture(TransactionId.parse(inquiry.transaction())),
                 new BranchId(inquiry.branch()),
                 Boolean.TRUE.equals(inquiry.expired()),
-                Requesters.participant(http, named));
+                Requesters.participant(http, participant));
     }
 }

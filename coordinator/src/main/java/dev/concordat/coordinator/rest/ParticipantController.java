@@ -39,24 +39,24 @@ final class ParticipantController {
 
     private final Coordinator coordinator;
     private final Identifiers identifiers;
-    private final BranchIntake intake;
+    private final BranchRequestConverter branchConverter;
     private final ClusterId cluster;
     private final InstantSource clock;
-    private final Views views;
+    private final ViewMapper viewMapper;
 
     ParticipantController(
             Coordinator coordinator,
             Identifiers identifiers,
-            BranchIntake intake,
+            BranchRequestConverter branchConverter,
             ClusterId cluster,
             InstantSource clock,
-            Views views) {
+            ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
-        this.intake = intake;
+        this.branchConverter = branchConverter;
         this.cluster = cluster;
         this.clock = clock;
-        this.views = views;
+        this.viewMapper = viewMapper;
     }
 
     @PutMapping("/{name}/instances/{instance}")
@@ -72,33 +72,33 @@ final class ParticipantController {
             @PathVariable String instance,
             @RequestBody LeaseRequest request,
             HttpServletRequest http) {
-        ParticipantName participant = registrable(name, http);
+        ParticipantName participant = requireRegistrable(name, http);
         String id = identifiers.instance(instance);
         String url = Objects.requireNonNullElse(request.url(), "");
         Command.Register registration = new Command.Register(
                 participant,
                 id,
-                request.channel() == null ? intake.checked("The url", url) : url,
+                request.channel() == null ? branchConverter.requireAllowedUrl("The url", url) : url,
                 Objects.requireNonNullElse(request.ttl(), DEFAULT_TTL),
                 request.channel(),
                 Objects.requireNonNullElse(request.databases(), List.of()));
-        if (!coordinator.canRead(registration)) {
+        if (!coordinator.isSupported(registration)) {
             // Same status as from a version without these fields, so that clients need only one fallback.
             throw Problem.INVALID_REQUEST.because(
                     "The fields channel and databases need feature level 5, which the cluster reaches when every node has run a version that supports it. Until then, register with a callback url and without them.");
         }
         return switch (coordinator.register(registration)) {
             case Reply.Leased leased ->
-                views.of(
+                viewMapper.of(
                         leased.instance(),
                         cluster,
                         coordinator.applied().table().lostUntil(),
                         coordinator.leader());
             case Reply.Rejected rejected -> throw Rejections.problem(rejected.rejection());
             case Reply.Accepted other -> throw Rejections.unexpected(other);
-            case Reply.Answered other -> throw Rejections.unexpected(other);
+            case Reply.InquiryOutcome other -> throw Rejections.unexpected(other);
             case Reply.OfLocks other -> throw Rejections.unexpected(other);
-            case Reply.Noted other -> throw Rejections.unexpected(other);
+            case Reply.NoResult other -> throw Rejections.unexpected(other);
         };
     }
 
@@ -107,7 +107,7 @@ final class ParticipantController {
     @Operation(operationId = "deregister", summary = "Remove an instance")
     @ApiResponse(responseCode = "204", description = "the instance is no longer registered")
     ResponseEntity<Void> deregister(@PathVariable String name, @PathVariable String instance, HttpServletRequest http) {
-        coordinator.deregister(registrable(name, http), identifiers.instance(instance));
+        coordinator.deregister(requireRegistrable(name, http), identifiers.instance(instance));
         return ResponseEntity.noContent().build();
     }
 
@@ -118,10 +118,10 @@ final class ParticipantController {
             summary = "List participants, their instances and their unacknowledged decisions")
     @ApiResponse(responseCode = "200", description = "all participants")
     ParticipantsView participants(HttpServletRequest http) {
-        return ParticipantsView.of(coordinator.read(), clock.instant()).asSeenBy(Callers.of(http));
+        return ParticipantsView.of(coordinator.read(), clock.instant()).visibleTo(Callers.of(http));
     }
 
-    private ParticipantName registrable(String name, HttpServletRequest http) {
+    private ParticipantName requireRegistrable(String name, HttpServletRequest http) {
         ParticipantName participant = identifiers.participant(name);
         if (ReservedNames.contains(participant)) {
             throw Problem.INVALID_REQUEST.because(

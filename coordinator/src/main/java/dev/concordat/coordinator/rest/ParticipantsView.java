@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.runtime.ReservedNames;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
@@ -46,10 +46,10 @@ record ParticipantsView(List<ParticipantView> participants) {
     /**
      * Builds the view from the state.
      *
-     * @param clock this node's time, because leases expire even while nothing is written and log time does not advance
+     * @param nodeTime this node's time, because leases expire even while nothing is written and log time does not advance
      */
-    static ParticipantsView of(CoordinatorState state, Instant clock) {
-        LogTime now = LogTime.max(state.now(), new LogTime(clock.toEpochMilli()));
+    static ParticipantsView of(CoordinatorState state, Instant nodeTime) {
+        LogTime now = LogTime.max(state.now(), new LogTime(nodeTime.toEpochMilli()));
         SortedMap<ParticipantName, Integer> inDoubt = inDoubt(state);
         state.directory().instances().keySet().forEach(name -> inDoubt.putIfAbsent(name, 0));
         inDoubt.keySet().removeIf(ReservedNames::contains);
@@ -65,11 +65,11 @@ record ParticipantsView(List<ParticipantView> participants) {
     }
 
     /** Filters the view for the caller: a viewer sees all participants, and a participant only itself. */
-    ParticipantsView asSeenBy(Caller caller) {
-        return caller.hasAny(Role.VIEWER)
+    ParticipantsView visibleTo(Caller caller) {
+        return caller.hasAnyRole(Role.VIEWER)
                 ? this
                 : new ParticipantsView(participants.stream()
-                        .filter(each -> caller.speaksFor(each.participant()))
+                        .filter(view -> caller.mayActAs(view.participant()))
                         .toList());
     }
 
@@ -90,7 +90,7 @@ record ParticipantsView(List<ParticipantView> participants) {
                 continue;
             }
             for (Branch branch : transaction.branches().all()) {
-                if (isOwed(transaction, branch)) {
+                if (isInDoubt(transaction, branch)) {
                     counts.merge(branch.participant(), 1, Integer::sum);
                 }
             }
@@ -99,7 +99,7 @@ record ParticipantsView(List<ParticipantView> participants) {
     }
 
     /** Whether the branch may hold resources in its database until it receives an order or an operator checks it. */
-    private static boolean isOwed(GlobalTransaction transaction, Branch branch) {
+    private static boolean isInDoubt(GlobalTransaction transaction, Branch branch) {
         return switch (branch.state()) {
             case PREPARED, HAZARD -> true;
             case ENLISTED -> transaction instanceof Aborting;
@@ -107,7 +107,7 @@ record ParticipantsView(List<ParticipantView> participants) {
         };
     }
 
-    private static Circuit circuit(@Nullable Outage outage) {
-        return outage == null ? Circuit.CLOSED : Circuit.OPEN;
+    private static CircuitState circuit(@Nullable Outage outage) {
+        return outage == null ? CircuitState.CLOSED : CircuitState.OPEN;
     }
 }

@@ -21,18 +21,18 @@ final class Rejections {
      *
      * @throws ProblemException if the command was rejected
      */
-    static GlobalTransaction transaction(Reply reply) {
-        return accepted(reply).transaction();
+    static GlobalTransaction transactionOrThrow(Reply reply) {
+        return acceptedOrThrow(reply).transaction();
     }
 
-    static Reply.Accepted accepted(Reply reply) {
+    static Reply.Accepted acceptedOrThrow(Reply reply) {
         return switch (reply) {
             case Reply.Accepted accepted -> accepted;
             case Reply.Rejected rejected -> throw problem(rejected.rejection());
-            case Reply.Answered other -> throw unexpected(other);
+            case Reply.InquiryOutcome other -> throw unexpected(other);
             case Reply.Leased other -> throw unexpected(other);
             case Reply.OfLocks other -> throw unexpected(other);
-            case Reply.Noted other -> throw unexpected(other);
+            case Reply.NoResult other -> throw unexpected(other);
         };
     }
 
@@ -45,19 +45,19 @@ final class Rejections {
             case Rejection.TransactionUnknown unknown ->
                 Problem.TRANSACTION_UNKNOWN
                         .because("No transaction with this id is known: begin one, or commit with its branches.")
-                        .of(unknown.transaction());
-            case Rejection.NotOwner not ->
+                        .withTransaction(unknown.transaction());
+            case Rejection.NotOwner refusal ->
                 Problem.FORBIDDEN
                         .because(
                                 "The transaction belongs to another principal: only the principal that began it or first"
                                         + " decided it, and operators, may continue it. Nothing was done.")
-                        .of(not.transaction());
+                        .withTransaction(refusal.transaction());
             case Rejection.OutcomeForgotten forgotten ->
                 Problem.OUTCOME_FORGOTTEN
                         .because("The transaction is older than max-lifetime and no longer known, which implies neither"
                                 + " commit nor abort: check the history, if one is kept, or else the data of its"
                                 + " participants.")
-                        .of(forgotten.transaction());
+                        .withTransaction(forgotten.transaction());
             case Rejection.OutcomeLost lost ->
                 Problem.OUTCOME_FORGOTTEN
                         .because(
@@ -67,40 +67,40 @@ final class Rejections {
                                         + lost.until().instant()
                                         + ". Check the history, if one is kept, and the data of its participants; for new work,"
                                         + " generate a new id after that time.")
-                        .of(lost.transaction());
+                        .withTransaction(lost.transaction());
             case Rejection.IdFromTheFuture future ->
                 Problem.ID_FROM_THE_FUTURE
                         .because(
                                 "The timestamp in the transaction id is more than 5 minutes ahead of the cluster's clock:"
                                         + " synchronize the clocks and generate a new id.")
-                        .of(future.transaction());
+                        .withTransaction(future.transaction());
             case Rejection.AlreadyDecided decided -> decided(decided.transaction());
             case Rejection.AlreadyCommitted committed ->
                 Problem.TRANSACTION_COMMITTED
                         .because("The decision is to commit, which cannot be undone: compensate in a new transaction.")
-                        .of(committed.transaction().id());
+                        .withTransaction(committed.transaction().id());
             case Rejection.BranchConflict conflict ->
                 Problem.BRANCH_CONFLICT
                         .because("Branch " + conflict.branch()
                                 + " is already enlisted with another participant, callback, instance or vote, or is not"
                                 + " part of the decision: read the transaction, and use each branch id once.")
-                        .of(conflict.transaction());
+                        .withTransaction(conflict.transaction());
             case Rejection.BranchUnknown unknown ->
                 Problem.BRANCH_UNKNOWN
                         .because("The transaction has no branch " + unknown.branch()
                                 + ": read the transaction to list its branches.")
-                        .of(unknown.transaction());
+                        .withTransaction(unknown.transaction());
             case Rejection.VotesMissing missing -> votesMissing(missing);
-            case Rejection.TooManyBranches many ->
+            case Rejection.TooManyBranches tooMany ->
                 Problem.TOO_LARGE
                         .because("A transaction has at most " + Limits.MAX_BRANCHES + " branches.")
-                        .of(many.transaction());
-            case Rejection.NotResolvable not ->
+                        .withTransaction(tooMany.transaction());
+            case Rejection.NotResolvable refusal ->
                 Problem.NOT_RESOLVABLE
-                        .because("Branch " + not.branch()
+                        .because("Branch " + refusal.branch()
                                 + " cannot be resolved: its transaction is not decided, or the branch has completed. Read"
                                 + " the transaction for its state.")
-                        .of(not.transaction());
+                        .withTransaction(refusal.transaction());
             case Rejection.DatabaseConflict conflict ->
                 Problem.DATABASE_CONFLICT.because(
                         "Participant " + conflict.rejected().participant() + " is already registered by "
@@ -123,7 +123,7 @@ final class Rejections {
         return Problem.TRANSACTION_DECIDED
                 .because("The decision is to " + transaction.decision().wireName()
                         + ", so no branch can be added: do the work in a new transaction.")
-                .of(transaction.id());
+                .withTransaction(transaction.id());
     }
 
     private static ProblemException votesMissing(Rejection.VotesMissing missing) {
@@ -134,6 +134,6 @@ final class Rejections {
         return Problem.UNAVAILABLE
                 .because("The vote of branch " + branches
                         + " could not be obtained, and nothing was decided: retry the request.")
-                .of(missing.transaction());
+                .withTransaction(missing.transaction());
     }
 }

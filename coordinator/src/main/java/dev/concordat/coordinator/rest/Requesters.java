@@ -29,7 +29,7 @@ final class Requesters {
      */
     static Requester of(HttpServletRequest request, @Nullable String traceparent) {
         Caller caller = Callers.of(request);
-        String principal = caller.principal() == null ? Header.NO_NAME : caller.principal();
+        String principal = caller.principal() == null ? Header.ANONYMOUS : caller.principal();
         return new Requester(principal, caller.isOperator() ? caller.name() : null, TraceParent.read(traceparent));
     }
 
@@ -39,13 +39,13 @@ final class Requesters {
      *
      * @throws ProblemException if the caller is only a participant and the branch belongs to another participant
      */
-    static Requester enlisting(HttpServletRequest request, BranchSpec branch) {
+    static Requester forEnlistment(HttpServletRequest request, BranchSpec branch) {
         Caller caller = Callers.of(request);
-        if (caller.speaksFor(branch.participant().value())) {
-            return Requester.NOBODY;
+        if (caller.mayActAs(branch.participant().value())) {
+            return Requester.UNIDENTIFIED;
         }
-        if (!caller.hasAny(Role.CLIENT)) {
-            throw notItself(caller);
+        if (!caller.hasAnyRole(Role.CLIENT)) {
+            throw wrongParticipant(caller);
         }
         return of(request);
     }
@@ -54,22 +54,22 @@ final class Requesters {
      * Resolves the participant that the caller acts as. A caller may act as itself, or as any participant if it has no
      * name of its own.
      *
-     * @param named the participant named in the request, if any
+     * @param requested the participant named in the request, if any
      * @return the participant, or null if neither the request nor the credentials name one
-     * @throws ProblemException if the caller may not act as {@code named}
+     * @throws ProblemException if the caller may not act as {@code requested}
      */
-    static @Nullable ParticipantName participant(HttpServletRequest request, @Nullable ParticipantName named) {
+    static @Nullable ParticipantName participant(HttpServletRequest request, @Nullable ParticipantName requested) {
         Caller caller = Callers.of(request);
-        if (named != null) {
-            if (!caller.speaksFor(named.value())) {
-                throw notItself(caller);
+        if (requested != null) {
+            if (!caller.mayActAs(requested.value())) {
+                throw wrongParticipant(caller);
             }
-            return named;
+            return requested;
         }
         return caller.principal() == null || caller.isOperator() ? null : new ParticipantName(caller.principal());
     }
 
-    private static ProblemException notItself(Caller caller) {
+    private static ProblemException wrongParticipant(Caller caller) {
         return Problem.FORBIDDEN.because("A participant may act only under its own name, and this caller is "
                 + caller.name() + ": send the token or certificate that has the participant's name. Nothing was done.");
     }

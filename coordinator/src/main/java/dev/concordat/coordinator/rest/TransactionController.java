@@ -51,24 +51,24 @@ final class TransactionController {
 
     private final Coordinator coordinator;
     private final Identifiers identifiers;
-    private final BranchIntake intake;
+    private final BranchRequestConverter branchConverter;
     private final AwaitLimit awaitLimit;
     private final DeliveryWatch deliveries;
-    private final Views views;
+    private final ViewMapper viewMapper;
 
     TransactionController(
             Coordinator coordinator,
             Identifiers identifiers,
-            BranchIntake intake,
+            BranchRequestConverter branchConverter,
             AwaitLimit awaitLimit,
             DeliveryWatch deliveries,
-            Views views) {
+            ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.deliveries = deliveries;
         this.identifiers = identifiers;
-        this.intake = intake;
+        this.branchConverter = branchConverter;
         this.awaitLimit = awaitLimit;
-        this.views = views;
+        this.viewMapper = viewMapper;
     }
 
     @PostMapping
@@ -82,11 +82,11 @@ final class TransactionController {
     ResponseEntity<TransactionView> begin(
             @RequestBody(required = false) @Nullable BeginRequest body, HttpServletRequest http) {
         BeginRequest request = body == null ? new BeginRequest(null, null) : body;
-        Duration timeout = orDefault(request.timeout());
-        GlobalTransaction begun =
-                Rejections.transaction(coordinator.begin(request.name(), timeout, Requesters.of(http)));
-        return ResponseEntity.created(URI.create("/v1/transactions/" + begun.id()))
-                .body(views.of(begun));
+        Duration timeout = effectiveTimeout(request.timeout());
+        GlobalTransaction transaction =
+                Rejections.transactionOrThrow(coordinator.begin(request.name(), timeout, Requesters.of(http)));
+        return ResponseEntity.created(URI.create("/v1/transactions/" + transaction.id()))
+                .body(viewMapper.of(transaction));
     }
 
     @GetMapping("/{id}")
@@ -94,11 +94,11 @@ final class TransactionController {
     @Operation(operationId = "get", summary = "Show a transaction with its branches and its timeline")
     @ApiResponse(responseCode = "200", description = "the transaction")
     TransactionView get(@PathVariable String id, HttpServletRequest http) {
-        GlobalTransaction found = Rejections.transaction(coordinator.find(identifiers.transaction(id)));
-        if (!mayRead(Callers.of(http), found)) {
-            throw Rejections.problem(new Rejection.NotOwner(found.id()));
+        GlobalTransaction transaction = Rejections.transactionOrThrow(coordinator.find(identifiers.transaction(id)));
+        if (!mayRead(Callers.of(http), transaction)) {
+            throw Rejections.problem(new Rejection.NotOwner(transaction.id()));
         }
-        return views.of(found);
+        return viewMapper.of(transaction);
     }
 
     /** If a called service began a transaction with a lock, its initiator is unknown until the decision. */
@@ -108,7 +108,7 @@ final class TransactionController {
         boolean unclaimed = owner == null
                 && transaction instanceof Active
                 && (locks.isHolder(transaction.id()) || locks.isWaiting(transaction.id()));
-        return unclaimed ? caller.hasAny(Role.VIEWER) : caller.mayRead(owner);
+        return unclaimed ? caller.hasAnyRole(Role.VIEWER) : caller.mayRead(owner);
     }
 
     @PostMapping("/{id}/commit")
@@ -124,7 +124,7 @@ final class TransactionController {
             @RequestBody(required = false) @Nullable CommitRequest body,
             HttpServletRequest http) {
         CommitRequest request = body == null ? new CommitRequest(null, null, null) : body;
-        return beginCommit(id, request, Requesters.of(http), http).end();
+        return beginCommit(id, request, Requesters.of(http), http).await();
     }
 
     /**
@@ -133,18 +133,18 @@ final class TransactionController {
      * @param http the request that carried the commit, alone or in a batch
      */
     PendingCall<TransactionView> beginCommit(
-            String id, CommitRequest request, Requester asker, HttpServletRequest http) {
+            String id, CommitRequest request, Requester requester, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         // A client that sends this header repeats the request for as long as it wants to wait. Older versions need the
         // wait in the body.
-        boolean isWatched = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
-        Duration await = isWatched || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
+        boolean awaitsDelivery = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
+        Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
         CommitOrder order =
-                new CommitOrder(transaction, intake.accept(request.branches()), orDefault(request.timeout()), await);
-        PendingCall<Reply> begun = isWatched
-                ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, asker))
-                : coordinator.beginCommit(order, asker);
-        return begun.map(reply -> views.of(committed(reply)));
+                new CommitOrder(transaction, branchConverter.convert(request.branches()), effectiveTimeout(request.timeout()), await);
+        PendingCall<Reply> pending = awaitsDelivery
+                ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, requester))
+                : coordinator.beginCommit(order, requester);
+        return pending.map(reply -> viewMapper.of(committedOrThrow(reply)));
     }
 
     /**
@@ -152,9 +152,9 @@ final class TransactionController {
      *
      * @throws ProblemException if the commit was rejected or the transaction was aborted
      */
-    static GlobalTransaction committed(Reply reply) {
-        GlobalTransaction decided = Rejections.transaction(reply);
-        AbortReason reason = Views.reasonOf(decided);
+    static GlobalTransaction committedOrThrow(Reply reply) {
+        GlobalTransaction decided = Rejections.transactionOrThrow(reply);
+        AbortReason reason = ViewMapper.reasonOf(decided);
         if (reason != null) {
             throw aborted(decided, reason);
         }
@@ -164,7 +164,7 @@ final class TransactionController {
     static ProblemException aborted(GlobalTransaction decided, AbortReason reason) {
         return Problem.TRANSACTION_ABORTED
                 .because(advice(decided, reason))
-                .of(decided.id())
+                .withTransaction(decided.id())
                 .withReason(reason);
     }
 
@@ -181,26 +181,26 @@ final class TransactionController {
             HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         AbortRequest request = body == null ? new AbortRequest(null, null) : body;
-        return views.of(Rejections.transaction(coordinator.abort(
-                transaction, request.reason(), intake.accept(request.branches()), Requesters.of(http))));
+        return viewMapper.of(Rejections.transactionOrThrow(coordinator.abort(
+                transaction, request.reason(), branchConverter.convert(request.branches()), Requesters.of(http))));
     }
 
-    private Duration orDefault(@Nullable Duration timeout) {
-        Duration longest = coordinator.applied().policy().maxLifetime();
-        Duration wanted = timeout == null ? DEFAULT_TIMEOUT : timeout;
-        return wanted.compareTo(longest) > 0 ? longest : wanted;
+    private Duration effectiveTimeout(@Nullable Duration timeout) {
+        Duration max = coordinator.applied().policy().maxLifetime();
+        Duration requested = timeout == null ? DEFAULT_TIMEOUT : timeout;
+        return requested.compareTo(max) > 0 ? max : requested;
     }
 
     private static String advice(GlobalTransaction aborted, AbortReason reason) {
-        String next = "none of its work will take effect; do the work again in a new transaction.";
+        String consequence = "none of its work will take effect; do the work again in a new transaction.";
         return switch (reason) {
-            case VOTE_REFUSED -> "A participant refused: " + next;
-            case PARTICIPANT_UNREACHABLE -> "A participant could not be reached for its vote: " + next;
-            case PREPARE_TIMEOUT -> "A participant gave no usable vote in time: " + next;
-            case DEADLINE_PASSED -> "Its deadline had passed: " + next;
-            case REQUESTED -> "An abort was requested earlier: " + next;
-            case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit: " + next;
-            case DEADLOCK -> "It was chosen as the victim of a " + deadlockOf(aborted) + ": " + next;
+            case VOTE_REFUSED -> "A participant refused: " + consequence;
+            case PARTICIPANT_UNREACHABLE -> "A participant could not be reached for its vote: " + consequence;
+            case PREPARE_TIMEOUT -> "A participant gave no usable vote in time: " + consequence;
+            case DEADLINE_PASSED -> "Its deadline had passed: " + consequence;
+            case REQUESTED -> "An abort was requested earlier: " + consequence;
+            case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit: " + consequence;
+            case DEADLOCK -> "It was chosen as the victim of a " + deadlockOf(aborted) + ": " + consequence;
         };
     }
 

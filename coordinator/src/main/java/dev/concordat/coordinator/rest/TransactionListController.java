@@ -29,11 +29,11 @@ import org.springframework.web.bind.annotation.RestController;
 final class TransactionListController {
 
     private final Coordinator coordinator;
-    private final Views views;
+    private final ViewMapper viewMapper;
 
-    TransactionListController(Coordinator coordinator, Views views) {
+    TransactionListController(Coordinator coordinator, ViewMapper viewMapper) {
         this.coordinator = coordinator;
-        this.views = views;
+        this.viewMapper = viewMapper;
     }
 
     /**
@@ -61,13 +61,13 @@ final class TransactionListController {
         int size = Parameters.limit(limit, TransactionQuery.DEFAULT_LIMIT, TransactionQuery.MAX_LIMIT);
         TransactionQuery.Page page = coordinator.list(new TransactionQuery(
                 Parameters.keyword("status", status, Status::fromWire),
-                Parameters.parsed("participant", participant, ParticipantName::new),
-                Parameters.parsed("name", name, text -> Texts.checked(text, Texts.MAX_NAME)),
-                Parameters.parsed("olderThan", olderThan, Durations::parse),
+                Parameters.parseOptional("participant", participant, ParticipantName::new),
+                Parameters.parseOptional("name", name, text -> Texts.validate(text, Texts.MAX_NAME)),
+                Parameters.parseOptional("olderThan", olderThan, Durations::parse),
                 size,
-                Parameters.parsed("after", after, TransactionId::parse)));
+                Parameters.parseOptional("after", after, TransactionId::parse)));
         return new Page(
-                page.items().stream().map(views::of).toList(),
+                page.items().stream().map(viewMapper::of).toList(),
                 page.next() == null ? null : page.next().value());
     }
 }

@@ -20,25 +20,25 @@ public final class AppliedFeed implements LogObserver {
     public synchronized void subscribe(AppliedListener listener) {
         listeners.add(listener);
         if (leadingTerm != null) {
-            listener.leading(latest);
+            listener.onLeaderReady(latest);
         }
     }
 
     @Override
-    public synchronized void applied(long index, List<Effect> effects, CoordinatorState after) {
+    public synchronized void onApplied(long index, List<Effect> effects, CoordinatorState after) {
         latest = after;
-        listeners.forEach(listener -> listener.applied(effects, after));
+        listeners.forEach(listener -> listener.onApplied(effects, after));
     }
 
     @Override
-    public synchronized void leading(long term) {
+    public synchronized void onLeaderReady(long term) {
         leadingTerm = term;
-        listeners.forEach(listener -> listener.leading(latest));
+        listeners.forEach(listener -> listener.onLeaderReady(latest));
     }
 
     @Override
-    public synchronized void notLeading() {
+    public synchronized void onNotLeader() {
         leadingTerm = null;
-        listeners.forEach(AppliedListener::notLeading);
+        listeners.forEach(AppliedListener::onNotLeader);
     }
 }

@@ -20,68 +20,68 @@ final class CommitFlow {
     /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
     PendingCall<Reply> begin(CommitOrder order) {
         CommitPlan plan = new CommitPlan(order, System.nanoTime());
-        CommitPlan.Step first = plan.start();
-        return new Deciding(
-                order, plan, first, first instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
+        CommitPlan.Step firstStep = plan.start();
+        return new PendingDecision(
+                order, plan, firstStep, firstStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
     }
 
-    private final class Deciding implements PendingCall<Reply> {
+    private final class PendingDecision implements PendingCall<Reply> {
 
         private final CommitOrder order;
         private final CommitPlan plan;
-        private CommitPlan.Step next;
+        private CommitPlan.Step nextStep;
         /** The pending entry of the next step, until its reply is consumed. */
-        private @Nullable PendingCall<Reply> entry;
+        private @Nullable PendingCall<Reply> pendingEntry;
 
-        private Deciding(CommitOrder order, CommitPlan plan, CommitPlan.Step next, @Nullable PendingCall<Reply> entry) {
+        private PendingDecision(CommitOrder order, CommitPlan plan, CommitPlan.Step nextStep, @Nullable PendingCall<Reply> pendingEntry) {
             this.order = order;
             this.plan = plan;
-            this.next = next;
-            this.entry = entry;
+            this.nextStep = nextStep;
+            this.pendingEntry = pendingEntry;
         }
 
         @Override
-        public @Nullable Reply soon() {
-            Reply reply = entry == null ? null : entry.soon();
+        public @Nullable Reply awaitFirstEntry() {
+            Reply reply = pendingEntry == null ? null : pendingEntry.awaitFirstEntry();
             if (reply == null) {
                 return null;
             }
-            entry = null;
-            next = plan.applied(reply);
-            return next instanceof CommitPlan.Step.Answer answer ? answer.reply() : null;
+            pendingEntry = null;
+            nextStep = plan.onApplied(reply);
+            return nextStep instanceof CommitPlan.Step.Respond respond ? respond.reply() : null;
         }
 
         @Override
-        public Reply end() {
+        public Reply await() {
             while (true) {
-                switch (next) {
-                    case CommitPlan.Step.Answer answer -> {
-                        return answer.reply();
+                switch (nextStep) {
+                    case CommitPlan.Step.Respond respond -> {
+                        return respond.reply();
                     }
-                    case CommitPlan.Step.Apply apply -> next = applied(apply);
-                    case CommitPlan.Step.Read read -> next = plan.read(log.read(), clock.millis());
-                    case CommitPlan.Step.Ask ask -> next = plan.voted(round(ask));
+                    case CommitPlan.Step.Apply apply -> nextStep = executeApply(apply);
+                    case CommitPlan.Step.Read read -> nextStep = plan.onRead(log.read(), clock.millis());
+                    case CommitPlan.Step.RequestVotes request -> nextStep = plan.onVotes(runVotingRound(request));
                 }
             }
         }
 
-        private CommitPlan.Step applied(CommitPlan.Step.Apply apply) {
-            PendingCall<Reply> begun = entry == null ? log.begin(apply.command()) : entry;
-            entry = null;
+        private CommitPlan.Step executeApply(CommitPlan.Step.Apply apply) {
+            PendingCall<Reply> pending = pendingEntry == null ? log.begin(apply.command()) : pendingEntry;
+            pendingEntry = null;
             Reply reply;
             try {
-                reply = begun.end();
-            } catch (NoRoomException full) {
-                return plan.refusedForSpace(full);
+                reply = pending.await();
+            } catch (InsufficientSpaceException noSpace) {
+                return plan.onInsufficientSpace(noSpace);
             }
-            return plan.applied(reply);
+            return plan.onApplied(reply);
         }
 
-        private RoundResult round(CommitPlan.Step.Ask ask) {
-            return voting.ask(
+        private RoundResult runVotingRound(CommitPlan.Step.RequestVotes request) {
+            return voting.requestVotes(
                     order.id(),
-                    ask.branches(),
-                    plan.within(log.applied(), clock.millis(), System.nanoTime()),
+                    request.branches(),
+                    plan.votingTimeout(log.applied(), clock.millis(), System.nanoTime()),
                     order.trace());
         }
     }

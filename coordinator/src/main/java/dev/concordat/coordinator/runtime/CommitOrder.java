@@ -36,12 +36,12 @@ public record CommitOrder(
     }
 
     /** Returns a copy with the given owner, operator and trace. */
-    CommitOrder of(@Nullable String other, @Nullable String asOperator, @Nullable TraceParent asPartOf) {
-        return new CommitOrder(id, branches, votingTimeout, awaitCompletion, other, asOperator, asPartOf);
+    CommitOrder withCaller(@Nullable String newOwner, @Nullable String newOperator, @Nullable TraceParent newTrace) {
+        return new CommitOrder(id, branches, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace);
     }
 
     /** Creates the commit command with these branches. */
-    Command.DecideCommit commit(List<BranchSpec> voted) {
-        return new Command.DecideCommit(id, voted, owner, operator, trace);
+    Command.DecideCommit toCommand(List<BranchSpec> votedBranches) {
+        return new Command.DecideCommit(id, votedBranches, owner, operator, trace);
     }
 }

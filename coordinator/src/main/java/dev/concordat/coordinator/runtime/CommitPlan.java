@@ -32,17 +32,17 @@ final class CommitPlan {
     /** The next action for the runner. */
     sealed interface Step {
 
-        /** Apply the command through the log, then call {@link #applied} or {@link #refusedForSpace}. */
+        /** Apply the command through the log, then call {@link #onApplied} or {@link #onInsufficientSpace}. */
         record Apply(Command command) implements Step {}
 
-        /** Perform a linearizable read, then call {@link #read}. */
+        /** Perform a linearizable read, then call {@link #onRead}. */
         record Read() implements Step {}
 
-        /** Request the votes of these branches with the timeout from {@link #within}, then call {@link #voted}. */
-        record Ask(List<Branch> branches) implements Step {}
+        /** Request the votes of these branches with the timeout from {@link #votingTimeout}, then call {@link #onVotes}. */
+        record RequestVotes(List<Branch> branches) implements Step {}
 
         /** Finished: return this reply. */
-        record Answer(Reply reply) implements Step {}
+        record Respond(Reply reply) implements Step {}
     }
 
     private enum Stage {
@@ -54,14 +54,14 @@ final class CommitPlan {
     }
 
     private final CommitOrder order;
-    private final long votingEnd;
+    private final long votingDeadline;
     private Stage stage = Stage.PROPOSING;
     private Command.DecideCommit proposal;
-    private @Nullable NoRoomException full;
-    private List<Branch> missing = List.of();
-    private boolean asked;
-    private boolean boundByDeadline;
-    private RoundResult.@Nullable Failed failed;
+    private @Nullable InsufficientSpaceException spaceRefusal;
+    private List<Branch> unvoted = List.of();
+    private boolean votesCollected;
+    private boolean limitedByDeadline;
+    private RoundResult.@Nullable Failed failedRound;
 
     /**
      * Creates the plan for one request.
@@ -70,8 +70,8 @@ final class CommitPlan {
      */
     CommitPlan(CommitOrder order, long nanos) {
         this.order = order;
-        this.votingEnd = nanos + order.votingTimeout().toNanos();
-        this.proposal = order.commit(order.branches());
+        this.votingDeadline = nanos + order.votingTimeout().toNanos();
+        this.proposal = order.toCommand(order.branches());
     }
 
     Step start() {
@@ -81,20 +81,20 @@ final class CommitPlan {
     /** Applies the command unless a dry run shows that it would change nothing. */
     private Step propose(Command.DecideCommit command) {
         proposal = command;
-        return carriesAllVotes(command) ? new Step.Apply(command) : new Step.Read();
+        return hasAllVotes(command) ? new Step.Apply(command) : new Step.Read();
     }
 
-    private static boolean carriesAllVotes(Command.DecideCommit command) {
+    private static boolean hasAllVotes(Command.DecideCommit command) {
         return command.branches().stream().allMatch(branch -> branch.vote() != null)
                 && command.branches().stream().anyMatch(branch -> branch.vote() == Vote.PREPARED);
     }
 
     /** Handles the reply to the command of the last step. */
-    Step applied(Reply reply) {
+    Step onApplied(Reply reply) {
         return switch (stage) {
-            case PROPOSING, PROPOSING_LAST -> proposed(reply);
-            case ABORTING -> isConflict(reply) ? abortInOwnWords() : ended(reply);
-            case ABORTING_LAST -> ended(reply);
+            case PROPOSING, PROPOSING_LAST -> onProposalReply(reply);
+            case ABORTING -> isConflict(reply) ? abortWithOriginalBranches() : onAbortReply(reply);
+            case ABORTING_LAST -> onAbortReply(reply);
         };
     }
 
@@ -102,56 +102,56 @@ final class CommitPlan {
      * Handles a command that was rejected because the disk is nearly full. Returning an existing decision needs no
      * space, so a repeated request still gets it.
      *
-     * @throws NoRoomException if the request cannot be served without a write
+     * @throws InsufficientSpaceException if the request cannot be served without a write
      */
-    Step refusedForSpace(NoRoomException refusal) {
-        boolean rehearsed = full != null || !carriesAllVotes(proposal);
-        if (rehearsed || stage == Stage.ABORTING || stage == Stage.ABORTING_LAST) {
+    Step onInsufficientSpace(InsufficientSpaceException refusal) {
+        boolean dryRunDone = spaceRefusal != null || !hasAllVotes(proposal);
+        if (dryRunDone || stage == Stage.ABORTING || stage == Stage.ABORTING_LAST) {
             throw refusal;
         }
-        full = refusal;
+        spaceRefusal = refusal;
         return new Step.Read();
     }
 
     /**
      * Handles the result of a read by making the dry run.
      *
-     * @throws NoRoomException if the log has no space and there is no decision yet
+     * @throws InsufficientSpaceException if the log has no space and there is no decision yet
      */
-    Step read(CoordinatorState recent, long wallMillis) {
-        Reply rehearsed =
-                Protocol.apply(recent, proposal, new LogTime(wallMillis)).reply();
-        boolean changes = rehearsed instanceof Reply.Accepted accepted && accepted.changed();
-        if (!changes) {
-            full = null;
-            return proposed(rehearsed);
+    Step onRead(CoordinatorState state, long wallMillis) {
+        Reply dryRunReply =
+                Protocol.apply(state, proposal, new LogTime(wallMillis)).reply();
+        boolean changesState = dryRunReply instanceof Reply.Accepted accepted && accepted.changed();
+        if (!changesState) {
+            spaceRefusal = null;
+            return onProposalReply(dryRunReply);
         }
-        if (full != null) {
-            throw full;
+        if (spaceRefusal != null) {
+            throw spaceRefusal;
         }
-        return isNothingToContradict(recent, rehearsed) ? proposed(rehearsed) : new Step.Apply(proposal);
+        return isUnknownAndReadOnly(state, dryRunReply) ? onProposalReply(dryRunReply) : new Step.Apply(proposal);
     }
 
-    private boolean isNothingToContradict(CoordinatorState recent, Reply rehearsed) {
-        return recent.table().find(order.id()) == null
-                && rehearsed instanceof Reply.Accepted accepted
+    private boolean isUnknownAndReadOnly(CoordinatorState state, Reply dryRunReply) {
+        return state.table().find(order.id()) == null
+                && dryRunReply instanceof Reply.Accepted accepted
                 && accepted.transaction() instanceof Committed;
     }
 
-    private Step proposed(Reply reply) {
+    private Step onProposalReply(Reply reply) {
         if (stage == Stage.PROPOSING_LAST) {
-            return new Step.Answer(reply);
+            return new Step.Respond(reply);
         }
-        if (asked && isConflict(reply)) {
+        if (votesCollected && isConflict(reply)) {
             // A concurrent round of this transaction decided with other votes. Use the caller's original list.
             stage = Stage.PROPOSING_LAST;
-            return propose(order.commit(order.branches()));
+            return propose(order.toCommand(order.branches()));
         }
-        if (reply instanceof Reply.Rejected rejected && rejected.rejection() instanceof Rejection.VotesMissing silent) {
-            missing = silent.branches();
-            return new Step.Ask(missing);
+        if (reply instanceof Reply.Rejected rejected && rejected.rejection() instanceof Rejection.VotesMissing votesMissing) {
+            unvoted = votesMissing.branches();
+            return new Step.RequestVotes(unvoted);
         }
-        return new Step.Answer(reply);
+        return new Step.Respond(reply);
     }
 
     /**
@@ -159,52 +159,52 @@ final class CommitPlan {
      *
      * @param applied the state applied on this node
      */
-    Duration within(CoordinatorState applied, long wallMillis, long nanos) {
-        Duration within = Duration.ofNanos(votingEnd - nanos);
-        boundByDeadline = false;
+    Duration votingTimeout(CoordinatorState applied, long wallMillis, long nanos) {
+        Duration timeout = Duration.ofNanos(votingDeadline - nanos);
+        limitedByDeadline = false;
         if (applied.table().find(order.id()) instanceof Active active) {
             Duration toDeadline = Duration.ofMillis(active.deadline().millis() - wallMillis);
-            boundByDeadline = toDeadline.compareTo(within) < 0;
-            within = boundByDeadline ? toDeadline : within;
+            limitedByDeadline = toDeadline.compareTo(timeout) < 0;
+            timeout = limitedByDeadline ? toDeadline : timeout;
         }
-        return within.isNegative() ? Duration.ZERO : within;
+        return timeout.isNegative() ? Duration.ZERO : timeout;
     }
 
     /** Handles the result of the voting round. */
-    Step voted(RoundResult round) {
-        List<BranchSpec> named = withVotes(proposal.branches(), missing, round.votes());
+    Step onVotes(RoundResult round) {
+        List<BranchSpec> specs = withVotes(proposal.branches(), unvoted, round.votes());
         if (round instanceof RoundResult.Failed failure) {
-            failed = failure;
+            failedRound = failure;
             stage = Stage.ABORTING;
-            return new Step.Apply(abort(failure, named));
+            return new Step.Apply(abortCommand(failure, specs));
         }
-        asked = true;
-        return propose(order.commit(named));
+        votesCollected = true;
+        return propose(order.toCommand(specs));
     }
 
-    private Command abort(RoundResult.Failed failure, List<BranchSpec> named) {
+    private Command abortCommand(RoundResult.Failed failure, List<BranchSpec> specs) {
         return new Command.DecideAbort(
-                order.id(), reason(failure), failure.detail(), named, order.owner(), order.operator(), order.trace());
+                order.id(), reason(failure), failure.detail(), specs, order.owner(), order.operator(), order.trace());
     }
 
     private AbortReason reason(RoundResult.Failed failure) {
-        return boundByDeadline && failure.reason() == AbortReason.PREPARE_TIMEOUT
+        return limitedByDeadline && failure.reason() == AbortReason.PREPARE_TIMEOUT
                 ? AbortReason.DEADLINE_PASSED
                 : failure.reason();
     }
 
     /** Aborts with the caller's original list, because the round's votes conflict with a concurrent enlistment. */
-    private Step abortInOwnWords() {
-        RoundResult.Failed failure = failed;
+    private Step abortWithOriginalBranches() {
+        RoundResult.Failed failure = failedRound;
         if (failure == null) {
             throw new IllegalStateException("an abort follows a round that failed");
         }
         stage = Stage.ABORTING_LAST;
-        return new Step.Apply(abort(failure, order.branches()));
+        return new Step.Apply(abortCommand(failure, order.branches()));
     }
 
-    private static Step ended(Reply reply) {
-        return new Step.Answer(
+    private static Step onAbortReply(Reply reply) {
+        return new Step.Respond(
                 reply instanceof Reply.Rejected rejected
                                 && rejected.rejection() instanceof Rejection.AlreadyCommitted committed
                         ? new Reply.Accepted(committed.transaction(), false)
@@ -215,16 +215,16 @@ final class CommitPlan {
         return reply instanceof Reply.Rejected rejected && rejected.rejection() instanceof Rejection.BranchConflict;
     }
 
-    private static List<BranchSpec> withVotes(List<BranchSpec> named, List<Branch> asked, Map<BranchId, Vote> votes) {
+    private static List<BranchSpec> withVotes(List<BranchSpec> specs, List<Branch> requested, Map<BranchId, Vote> votes) {
         List<BranchSpec> voted = new ArrayList<>();
-        for (BranchSpec spec : named) {
+        for (BranchSpec spec : specs) {
             Vote vote = votes.get(spec.branch());
             voted.add(vote == null || spec.vote() != null ? spec : spec.withVote(vote));
         }
-        for (Branch branch : asked) {
-            boolean isNamed = named.stream().anyMatch(spec -> spec.branch().equals(branch.id()));
+        for (Branch branch : requested) {
+            boolean isListed = specs.stream().anyMatch(spec -> spec.branch().equals(branch.id()));
             Vote vote = votes.get(branch.id());
-            if (!isNamed && vote != null) {
+            if (!isListed && vote != null) {
                 voted.add(branch.spec().withVote(vote));
             }
         }

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 public final class CompletionWatch implements AppliedListener {
 
     private final StateView states;
-    private final BooleanSupplier isAskedByOthers;
-    private final Map<TransactionId, CompletableFuture<Finished>> watched = new ConcurrentHashMap<>();
+    private final BooleanSupplier hasRemoteCallers;
+    private final Map<TransactionId, CompletableFuture<Finished>> completions = new ConcurrentHashMap<>();
 
     /** Creates a watch for a node that receives no forwarded requests. */
     public CompletionWatch(StateView states) {
@@ -30,30 +30,30 @@ public final class CompletionWatch implements AppliedListener {
     /**
      * Creates a watch that also takes callers on other nodes into account.
      *
-     * @param isAskedByOthers whether other nodes forward requests to this node
+     * @param hasRemoteCallers whether other nodes forward requests to this node
      */
-    public CompletionWatch(StateView states, BooleanSupplier isAskedByOthers) {
-        this.isAskedByOthers = isAskedByOthers;
+    public CompletionWatch(StateView states, BooleanSupplier hasRemoteCallers) {
+        this.hasRemoteCallers = hasRemoteCallers;
         this.states = states;
     }
 
     /**
      * Blocks the calling thread until the transaction has completed.
      *
-     * @param within the maximum time to wait
+     * @param timeout the maximum time to wait
      * @return the completed transaction, or its latest state if the wait timed out
      */
-    public Decided await(Decided transaction, Duration within) {
-        if (transaction instanceof Finished || within.isZero()) {
+    public Decided await(Decided transaction, Duration timeout) {
+        if (transaction instanceof Finished || timeout.isZero()) {
             return transaction;
         }
         CompletableFuture<Finished> completion =
-                watched.computeIfAbsent(transaction.id(), id -> new CompletableFuture<>());
+                completions.computeIfAbsent(transaction.id(), id -> new CompletableFuture<>());
         try {
             // It may have completed before we began to watch.
             return latest(transaction) instanceof Finished finished
                     ? finished
-                    : completion.get(within.toMillis(), TimeUnit.MILLISECONDS);
+                    : completion.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return latest(transaction);
         } catch (InterruptedException e) {
@@ -63,13 +63,13 @@ public final class CompletionWatch implements AppliedListener {
             throw new IllegalStateException("a completion never fails", e);
         } finally {
             // Another waiter for the same transaction keeps its future, and reads the state when it times out.
-            watched.remove(transaction.id(), completion);
+            completions.remove(transaction.id(), completion);
         }
     }
 
     /** Whether a caller is waiting on this node, or may be waiting on another node. */
-    public boolean isAwaited() {
-        return !watched.isEmpty() || isAskedByOthers.getAsBoolean();
+    public boolean hasWaiters() {
+        return !completions.isEmpty() || hasRemoteCallers.getAsBoolean();
     }
 
     private Decided latest(Decided fallback) {
@@ -77,21 +77,21 @@ public final class CompletionWatch implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {
-                CompletableFuture<Finished> waiting =
-                        watched.remove(completed.transaction().id());
-                if (waiting != null) {
-                    waiting.completeAsync(completed::transaction);
+                CompletableFuture<Finished> completion =
+                        completions.remove(completed.transaction().id());
+                if (completion != null) {
+                    completion.completeAsync(completed::transaction);
                 }
             }
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {}
+    public void onLeaderReady(CoordinatorState state) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 }

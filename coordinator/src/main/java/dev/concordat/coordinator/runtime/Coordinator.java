@@ -33,21 +33,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordinator {
 
-    private static final String DEADLOCK = AbortReason.DEADLOCK.wireName() + ": ";
+    private static final String DEADLOCK_PREFIX = AbortReason.DEADLOCK.wireName() + ": ";
 
     private final LogAccess log;
-    private final CommitFlow commits;
-    private final InquiryFlow inquiries;
+    private final CommitFlow commitFlow;
+    private final InquiryFlow inquiryFlow;
     private final CompletionWatch completions;
     private final TransactionIds ids;
-    private final OwnerStamping names;
+    private final OwnerStamping ownerStamping;
     private final InstantSource clock;
-    private final Admission admission;
+    private final TransactionAdmission transactionAdmission;
 
     /**
      * Creates the coordinator of a node.
      *
-     * @param admission decides whether new transactions are accepted
+     * @param transactionAdmission decides whether new transactions are accepted
      */
     public Coordinator(
             LogAccess log,
@@ -55,34 +55,34 @@ public final class Coordinator {
             VotingRound voting,
             CompletionWatch completions,
             InstantSource clock,
-            Admission admission) {
+            TransactionAdmission transactionAdmission) {
         this.log = log;
-        this.commits = new CommitFlow(
+        this.commitFlow = new CommitFlow(
                 log,
-                (id, branches, within, trace) ->
-                        admission.workload().whileWaiting(() -> voting.ask(id, branches, within, trace)),
+                (id, branches, timeout, trace) ->
+                        transactionAdmission.limiter().runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace)),
                 clock);
-        this.inquiries = new InquiryFlow(log, proposer, clock);
+        this.inquiryFlow = new InquiryFlow(log, proposer, clock);
         this.completions = completions;
         this.ids = new TransactionIds(clock);
-        this.names = new OwnerStamping(log);
+        this.ownerStamping = new OwnerStamping(log);
         this.clock = clock;
-        this.admission = admission;
+        this.transactionAdmission = transactionAdmission;
     }
 
     /**
      * Begins a transaction with a new id.
      *
      * @param timeout the time until its deadline, capped at the cluster's {@code max-lifetime}
-     * @throws RestoredException if transactions cannot begin yet after a restore
+     * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
-    public Reply begin(@Nullable String name, Duration timeout, Requester asker) {
+    public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
         TransactionId id = ids.next();
-        admission.admit(id, log.applied());
+        transactionAdmission.admit(id, log.applied());
         if (log.applied().isLost(id)) {
-            throw new RestoredException(log.applied().table().lostUntil().instant());
+            throw new RecentlyRestoredException(log.applied().table().lostUntil().instant());
         }
-        return log.apply(new Command.Begin(id, name, timeout, names.writable(asker.principal())));
+        return log.apply(new Command.Begin(id, name, timeout, ownerStamping.awaitWritableName(requester.principal())));
     }
 
     /**
@@ -90,9 +90,9 @@ public final class Coordinator {
      *
      * @throws LevelTooLowException if the branch is held by an instance, and not every node can read that
      */
-    public Reply enlist(TransactionId id, BranchSpec branch, Requester asker) {
+    public Reply enlist(TransactionId id, BranchSpec branch, Requester requester) {
         requireLevelFor(List.of(branch));
-        return names.answer(asker, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
+        return ownerStamping.execute(requester, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
     }
 
     /**
@@ -101,8 +101,8 @@ public final class Coordinator {
      * @return {@link Reply.Accepted} with the decision, commit or abort, or a rejection
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
-    public Reply commit(CommitOrder order, Requester asker) {
-        return beginCommit(order, asker).end();
+    public Reply commit(CommitOrder order, Requester requester) {
+        return beginCommit(order, requester).await();
     }
 
     /**
@@ -111,57 +111,57 @@ public final class Coordinator {
      * @throws RuntimeException like {@link #commit}, if the commit cannot even start. Later failures are thrown when
      *     the pending call is ended
      */
-    public PendingCall<Reply> beginCommit(CommitOrder order, Requester asker) {
+    public PendingCall<Reply> beginCommit(CommitOrder order, Requester requester) {
         requireLevelFor(order.branches());
-        admission.admit(order.id(), log.applied());
+        transactionAdmission.admit(order.id(), log.applied());
         // A node that has just started must query the cluster before it may write the caller's name.
-        boolean settled = names.isSettled(asker.principal());
+        boolean ownerWritable = ownerStamping.isWritableWithoutBlocking(requester.principal());
         return new CommitCall(
-                order, asker, settled ? commits.begin(orderOf(order, asker.principal(), null, asker)) : null);
+                order, requester, ownerWritable ? commitFlow.begin(stampedOrder(order, requester.principal(), null, requester)) : null);
     }
 
-    private CommitOrder orderOf(CommitOrder order, @Nullable String owner, @Nullable String operator, Requester asker) {
-        return order.of(owner, operator, writable(asker.trace()));
+    private CommitOrder stampedOrder(CommitOrder order, @Nullable String owner, @Nullable String operator, Requester requester) {
+        return order.withCaller(owner, operator, traceIfSupported(requester.trace()));
     }
 
     private final class CommitCall implements PendingCall<Reply> {
 
         private final CommitOrder order;
-        private final Requester asker;
-        private final @Nullable PendingCall<Reply> inOwnName;
+        private final Requester requester;
+        private final @Nullable PendingCall<Reply> callAsOwner;
 
-        private CommitCall(CommitOrder order, Requester asker, @Nullable PendingCall<Reply> inOwnName) {
+        private CommitCall(CommitOrder order, Requester requester, @Nullable PendingCall<Reply> callAsOwner) {
             this.order = order;
-            this.asker = asker;
-            this.inOwnName = inOwnName;
+            this.requester = requester;
+            this.callAsOwner = callAsOwner;
         }
 
         @Override
-        public @Nullable Reply soon() {
-            Reply reply = inOwnName == null ? null : inOwnName.soon();
-            boolean isOver =
-                    reply != null && order.awaitCompletion().isZero() && !OwnerStamping.isForOperator(reply, asker);
-            return isOver ? reply : null;
+        public @Nullable Reply awaitFirstEntry() {
+            Reply reply = callAsOwner == null ? null : callAsOwner.awaitFirstEntry();
+            boolean isComplete =
+                    reply != null && order.awaitCompletion().isZero() && !OwnerStamping.needsOperatorRetry(reply, requester);
+            return isComplete ? reply : null;
         }
 
         @Override
-        public Reply end() {
-            OwnerStamping.Call whole = (owner, operator) ->
-                    commits.begin(orderOf(order, owner, operator, asker)).end();
-            return completed(
+        public Reply await() {
+            OwnerStamping.StampedCall blockingCommit = (owner, operator) ->
+                    commitFlow.begin(stampedOrder(order, owner, operator, requester)).await();
+            return awaitCompletion(
                     order,
-                    inOwnName == null ? names.answer(asker, whole) : names.orAsOperator(inOwnName.end(), asker, whole));
+                    callAsOwner == null ? ownerStamping.execute(requester, blockingCommit) : ownerStamping.retryAsOperatorIfNeeded(callAsOwner.await(), requester, blockingCommit));
         }
     }
 
-    private Reply completed(CommitOrder order, Reply reply) {
+    private Reply awaitCompletion(CommitOrder order, Reply reply) {
         // An abort returns as soon as it is decided, because the caller has nothing to wait for.
         if (!order.awaitCompletion().isZero()
                 && reply instanceof Reply.Accepted accepted
                 && accepted.transaction() instanceof Decided decided
                 && decided.decision() == Decision.COMMIT) {
             return new Reply.Accepted(
-                    admission.workload().whileWaiting(() -> completions.await(decided, order.awaitCompletion())),
+                    transactionAdmission.limiter().runWithoutPermits(() -> completions.await(decided, order.awaitCompletion())),
                     accepted.changed());
         }
         return reply;
@@ -174,17 +174,17 @@ public final class Coordinator {
      * @param text the caller's reason, for the timeline
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
-    public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester asker) {
+    public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
         requireLevelFor(branches);
-        admission.admitAbort(id, log.applied());
-        @Nullable String owner = asker.operator() == null ? names.writable(asker.principal()) : null;
-        @Nullable String operator = names.writableNow(asker.operator());
+        transactionAdmission.admitAbort(id, log.applied());
+        @Nullable String owner = requester.operator() == null ? ownerStamping.awaitWritableName(requester.principal()) : null;
+        @Nullable String operator = ownerStamping.nameIfWritable(requester.operator());
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
         // cluster.
         String cycle = text != null
-                        && text.startsWith(DEADLOCK)
+                        && text.startsWith(DEADLOCK_PREFIX)
                         && log.applied().nodes().level() >= FeatureLevels.neededByLocks()
-                ? text.substring(DEADLOCK.length())
+                ? text.substring(DEADLOCK_PREFIX.length())
                 : null;
         return log.apply(new Command.DecideAbort(
                 id,
@@ -193,26 +193,26 @@ public final class Coordinator {
                 branches,
                 owner,
                 operator,
-                writable(asker.trace())));
+                traceIfSupported(requester.trace())));
     }
 
     /** Returns the current state of the transaction, or a rejection that explains why it is not available. */
     public Reply find(TransactionId id) {
-        return found(log.read(), id, clock.millis());
+        return lookup(log.read(), id, clock.millis());
     }
 
     /** Computes the reply to a lookup of the transaction in the given state. Pure. */
-    static Reply found(CoordinatorState recent, TransactionId id, long wallMillis) {
-        GlobalTransaction known = recent.table().find(id);
-        if (known != null) {
-            return new Reply.Accepted(known, false);
+    static Reply lookup(CoordinatorState state, TransactionId id, long wallMillis) {
+        GlobalTransaction transaction = state.table().find(id);
+        if (transaction != null) {
+            return new Reply.Accepted(transaction, false);
         }
-        if (recent.isLost(id)) {
+        if (state.isLost(id)) {
             return new Reply.Rejected(
-                    new Rejection.OutcomeLost(id, recent.table().lostUntil()));
+                    new Rejection.OutcomeLost(id, state.table().lostUntil()));
         }
         Duration age = Duration.ofMillis(wallMillis - id.createdAtMillis());
-        boolean tooOld = recent.isForgotten(id) || age.compareTo(recent.policy().maxLifetime()) > 0;
+        boolean tooOld = state.isForgotten(id) || age.compareTo(state.policy().maxLifetime()) > 0;
         return new Reply.Rejected(tooOld ? new Rejection.OutcomeForgotten(id) : new Rejection.TransactionUnknown(id));
     }
 
@@ -221,13 +221,13 @@ public final class Coordinator {
     }
 
     /** Returns the outcomes in the order of the inquiries. */
-    public List<Outcome> outcomes(List<BranchInquiry> asked) {
-        return inquiries.answer(asked);
+    public List<Outcome> outcomes(List<BranchInquiry> branchInquiries) {
+        return inquiryFlow.resolve(branchInquiries);
     }
 
     /** Returns the branches for which {@link #outcomes} returned {@code pending} on this node. */
     public UndecidedBranches undecided() {
-        return inquiries.undecided();
+        return inquiryFlow.undecided();
     }
 
     /**
@@ -236,12 +236,12 @@ public final class Coordinator {
      * @param operator the requesting operator
      */
     public Reply retry(TransactionId id, String operator) {
-        return log.apply(new Command.Retry(id, names.writable(operator)));
+        return log.apply(new Command.Retry(id, ownerStamping.awaitWritableName(operator)));
     }
 
     /** Records an operator's action on the cluster, unless some node could not read the entry yet. */
     public void record(Command.RecordAction action) {
-        if (names.writable(action.operator()) != null) {
+        if (ownerStamping.awaitWritableName(action.operator()) != null) {
             log.apply(action);
         }
     }
@@ -250,20 +250,20 @@ public final class Coordinator {
         return log.apply(new Command.Resolve(id, branch, resolution));
     }
 
-    /** Registers an instance or renews its lease. {@link #canRead} must be true for the registration. */
+    /** Registers an instance or renews its lease. {@link #isSupported} must be true for the registration. */
     public Reply register(Command.Register registration) {
-        admission.admit(registration, log.applied());
+        transactionAdmission.admit(registration, log.applied());
         return log.apply(registration);
     }
 
     /** Whether every node can read the registration. Waits briefly for the feature level of a cluster that has just started. */
-    public boolean canRead(Command.Register registration) {
-        int needed = FeatureLevels.neededBy(registration);
+    public boolean isSupported(Command.Register registration) {
+        int requiredLevel = FeatureLevels.neededBy(registration);
         // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
         // waits.
-        return needed <= log.applied().nodes().level()
-                || needed <= log.read().nodes().level()
-                || LevelWait.reaches(needed, () -> log.applied().nodes());
+        return requiredLevel <= log.applied().nodes().level()
+                || requiredLevel <= log.read().nodes().level()
+                || LevelWait.await(requiredLevel, () -> log.applied().nodes());
     }
 
     public Reply deregister(ParticipantName participant, String instance) {
@@ -303,7 +303,7 @@ public final class Coordinator {
     }
 
     /** Returns the trace, or null while some node could not read it. */
-    private @Nullable TraceParent writable(@Nullable TraceParent trace) {
+    private @Nullable TraceParent traceIfSupported(@Nullable TraceParent trace) {
         return log.applied().nodes().level() < FeatureLevels.neededByTraces() ? null : trace;
     }
 

@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeliveryWatch implements AppliedListener {
 
-    private final AdmissionLimiter workload;
-    private final long longest;
-    private final Map<TransactionId, CompletableFuture<Decided>> watched = new ConcurrentHashMap<>();
+    private final AdmissionLimiter limiter;
+    private final long maxWait;
+    private final Map<TransactionId, CompletableFuture<Decided>> completions = new ConcurrentHashMap<>();
 
-    public DeliveryWatch(AdmissionLimiter workload) {
-        this(workload, AwaitHeader.LONGEST);
+    public DeliveryWatch(AdmissionLimiter limiter) {
+        this(limiter, AwaitHeader.LONGEST);
     }
 
-    DeliveryWatch(AdmissionLimiter workload, Duration longest) {
-        this.workload = workload;
-        this.longest = longest.toNanos();
+    DeliveryWatch(AdmissionLimiter limiter, Duration maxWait) {
+        this.limiter = limiter;
+        this.maxWait = maxWait.toNanos();
     }
 
     /**
@@ -46,24 +46,24 @@ public final class DeliveryWatch implements AppliedListener {
      * @param commit starts the commit; its exceptions are propagated
      */
     public PendingCall<Reply> watch(TransactionId id, Supplier<PendingCall<Reply>> commit) {
-        long until = System.nanoTime() + longest;
+        long deadline = System.nanoTime() + maxWait;
         // Register before the decision, because the participants may be faster than the caller's thread.
-        CompletableFuture<Decided> end = watched.computeIfAbsent(id, fresh -> new CompletableFuture<>());
-        boolean begun = false;
+        CompletableFuture<Decided> completion = completions.computeIfAbsent(id, key -> new CompletableFuture<>());
+        boolean started = false;
         try {
-            Watched watching = new Watched(id, commit.get(), end, until);
-            begun = true;
-            return watching;
+            WatchedCall call = new WatchedCall(id, commit.get(), completion, deadline);
+            started = true;
+            return call;
         } finally {
-            if (!begun) {
-                watched.remove(id, end);
+            if (!started) {
+                completions.remove(id, completion);
             }
         }
     }
 
     /** Whether a caller is waiting for the transaction. */
     public boolean isWatched(TransactionId id) {
-        return watched.containsKey(id);
+        return completions.containsKey(id);
     }
 
     /**
@@ -71,77 +71,77 @@ public final class DeliveryWatch implements AppliedListener {
      *
      * @param transaction the transaction as currently recorded in the log
      */
-    public void carriedOut(Committing transaction, LogTime now) {
-        end(transaction.carriedOut(now));
+    public void onExecuted(Committing transaction, LogTime now) {
+        complete(transaction.withAllAcknowledged(now));
     }
 
-    private void end(Decided transaction) {
-        CompletableFuture<Decided> end = watched.get(transaction.id());
-        if (end != null) {
-            end.complete(transaction);
+    private void complete(Decided transaction) {
+        CompletableFuture<Decided> completion = completions.get(transaction.id());
+        if (completion != null) {
+            completion.complete(transaction);
         }
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {
-                end(completed.transaction());
+                complete(completed.transaction());
             }
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {}
+    public void onLeaderReady(CoordinatorState state) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 
-    private final class Watched implements PendingCall<Reply> {
+    private final class WatchedCall implements PendingCall<Reply> {
 
         private final TransactionId id;
         private final PendingCall<Reply> commit;
-        private final CompletableFuture<Decided> end;
-        private final long until;
+        private final CompletableFuture<Decided> completion;
+        private final long deadline;
         private @Nullable Reply decided;
 
-        private Watched(TransactionId id, PendingCall<Reply> commit, CompletableFuture<Decided> end, long until) {
+        private WatchedCall(TransactionId id, PendingCall<Reply> commit, CompletableFuture<Decided> completion, long deadline) {
             this.id = id;
             this.commit = commit;
-            this.end = end;
-            this.until = until;
+            this.completion = completion;
+            this.deadline = deadline;
         }
 
         /**
-         * Leaves the wait for participants to {@link #end}, because other commits of the same batch may have work to
+         * Leaves the wait for participants to {@link #completion}, because other commits of the same batch may have work to
          * do.
          */
         @Override
-        public @Nullable Reply soon() {
-            boolean isOver = true;
+        public @Nullable Reply awaitFirstEntry() {
+            boolean isComplete = true;
             try {
-                Reply reply = commit.soon();
+                Reply reply = commit.awaitFirstEntry();
                 decided = reply;
-                isOver = reply != null && (end.isDone() || !isCommitting(reply));
-                return reply != null && isOver ? last(reply) : null;
+                isComplete = reply != null && (completion.isDone() || !isCommitting(reply));
+                return reply != null && isComplete ? finalReply(reply) : null;
             } finally {
-                if (isOver) {
-                    watched.remove(id, end);
+                if (isComplete) {
+                    completions.remove(id, completion);
                 }
             }
         }
 
         @Override
-        public boolean isUnderWay() {
+        public boolean isInFlight() {
             return decided != null;
         }
 
         @Override
-        public Reply end() {
+        public Reply await() {
             try {
-                return last(decided == null ? commit.end() : decided);
+                return finalReply(decided == null ? commit.await() : decided);
             } finally {
-                watched.remove(id, end);
+                completions.remove(id, completion);
             }
         }
 
@@ -149,17 +149,17 @@ public final class DeliveryWatch implements AppliedListener {
             return reply instanceof Reply.Accepted accepted && accepted.transaction() instanceof Committing;
         }
 
-        private Reply last(Reply reply) {
+        private Reply finalReply(Reply reply) {
             if (reply instanceof Reply.Accepted accepted && accepted.transaction() instanceof Committing committing) {
-                Decided last = end.isDone() ? end.join() : workload.whileWaiting(() -> await(committing));
-                return new Reply.Accepted(last, accepted.changed());
+                Decided latest = completion.isDone() ? completion.join() : limiter.runWithoutPermits(() -> awaitExecution(committing));
+                return new Reply.Accepted(latest, accepted.changed());
             }
             return reply;
         }
 
-        private Decided await(Committing decided) {
+        private Decided awaitExecution(Committing decided) {
             try {
-                return end.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
+                return completion.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 return decided;
             } catch (InterruptedException e) {

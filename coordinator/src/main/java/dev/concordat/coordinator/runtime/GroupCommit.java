@@ -36,184 +36,184 @@ import org.jspecify.annotations.Nullable;
 public final class GroupCommit implements Proposer {
 
     /** Maximum number of commands waiting for an entry. Further commands are rejected. */
-    static final int MAX_WAITING = 10_000;
+    static final int MAX_QUEUED = 10_000;
 
     /** Maximum number of commands in one entry. */
-    static final int MAX_GROUP = 256;
+    static final int MAX_BATCH_SIZE = 256;
 
     /**
      * Approximate maximum of entries in flight: one is flushed while the next is sent. A higher limit makes all entries
      * smaller, and an entry's overhead costs the cluster more than its commands.
      */
-    static final int MAX_ENTRIES_UNDER_WAY = 2;
+    static final int MAX_ENTRIES_IN_FLIGHT = 2;
 
     /** How long a command that is not urgent may be delayed to share an entry. */
-    static final Duration PATIENCE = Duration.ofMillis(50);
+    static final Duration LINGER = Duration.ofMillis(50);
 
     /**
      * Timeout of an append. It is longer than any log takes, and keeps a bug in the log from blocking callers forever.
      */
-    private static final Duration BOUND = Duration.ofMinutes(1);
+    private static final Duration APPEND_TIMEOUT = Duration.ofMinutes(1);
 
     private final ReplicatedLog log;
-    private final Executor gatherer;
-    private final BlockingQueue<Waiting> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final AtomicBoolean gathers = new AtomicBoolean();
-    private final BooleanSupplier isAlone;
-    private final Executor later;
-    private final Duration bound;
-    private final AtomicBoolean looksLater = new AtomicBoolean();
+    private final Executor flushExecutor;
+    private final BlockingQueue<QueuedCommand> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicBoolean flushScheduled = new AtomicBoolean();
+    private final BooleanSupplier isOnlyCaller;
+    private final Executor lingerExecutor;
+    private final Duration appendTimeout;
+    private final AtomicBoolean lingerScheduled = new AtomicBoolean();
 
     /**
      * Whether the waiting commands justify an entry. Set after a command is added and cleared before any is removed, so
      * that no command is left behind.
      */
-    private final AtomicBoolean isDue = new AtomicBoolean();
+    private final AtomicBoolean flushDue = new AtomicBoolean();
 
     /**
      * Creates a proposer that appends to the given log.
      *
-     * @param gatherer runs the task that sends the waiting commands. If it lets other runnable threads go first, their
+     * @param flushExecutor runs the task that sends the waiting commands. If it lets other runnable threads go first, their
      *     commands share the entry
-     * @param isAlone whether a caller that starts to wait is the only one, so that no other command will share its
+     * @param isOnlyCaller whether a caller that starts to wait is the only one, so that no other command will share its
      *     entry
      */
-    public GroupCommit(ReplicatedLog log, Executor gatherer, BooleanSupplier isAlone) {
+    public GroupCommit(ReplicatedLog log, Executor flushExecutor, BooleanSupplier isOnlyCaller) {
         this(
                 log,
-                gatherer,
-                isAlone,
-                CompletableFuture.delayedExecutor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS, gatherer),
-                BOUND);
+                flushExecutor,
+                isOnlyCaller,
+                CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS, flushExecutor),
+                APPEND_TIMEOUT);
     }
 
     /**
      * Creates a proposer with explicit timing.
      *
-     * @param later like {@code gatherer}, but delayed by {@link #PATIENCE}
-     * @param bound the timeout after which the outcome of an entry counts as unknown
+     * @param lingerExecutor like {@code flushExecutor}, but delayed by {@link #LINGER}
+     * @param appendTimeout the timeout after which the outcome of an entry counts as unknown
      */
-    GroupCommit(ReplicatedLog log, Executor gatherer, BooleanSupplier isAlone, Executor later, Duration bound) {
+    GroupCommit(ReplicatedLog log, Executor flushExecutor, BooleanSupplier isOnlyCaller, Executor lingerExecutor, Duration appendTimeout) {
         this.log = log;
-        this.gatherer = gatherer;
-        this.isAlone = isAlone;
-        this.later = later;
-        this.bound = bound;
+        this.flushExecutor = flushExecutor;
+        this.isOnlyCaller = isOnlyCaller;
+        this.lingerExecutor = lingerExecutor;
+        this.appendTimeout = appendTimeout;
     }
 
-    private record Waiting(Command command, CompletableFuture<Reply> answer) {}
+    private record QueuedCommand(Command command, CompletableFuture<Reply> reply) {}
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
-        CompletableFuture<Reply> answer = add(command);
-        sendSoon();
-        return answer;
+        CompletableFuture<Reply> reply = enqueue(command);
+        requestFlush();
+        return reply;
     }
 
     @Override
-    public void hurry() {
-        if (isAlone.getAsBoolean()) {
-            sendWaiting();
+    public void flushIfOnlyCaller() {
+        if (isOnlyCaller.getAsBoolean()) {
+            drainQueue();
         }
     }
 
     @Override
-    public CompletableFuture<Reply> submitWithOthers(Command command) {
-        CompletableFuture<Reply> answer = add(command);
-        if (waiting.size() < MAX_GROUP) {
-            sendBy(later, looksLater);
+    public CompletableFuture<Reply> submitBatched(Command command) {
+        CompletableFuture<Reply> reply = enqueue(command);
+        if (queue.size() < MAX_BATCH_SIZE) {
+            scheduleFlush(lingerExecutor, lingerScheduled);
         } else {
-            sendSoon();
+            requestFlush();
         }
-        return answer;
+        return reply;
     }
 
-    private void sendSoon() {
-        isDue.set(true);
-        if (underWay.get() < MAX_ENTRIES_UNDER_WAY) {
-            sendBy(gatherer, gathers);
+    private void requestFlush() {
+        flushDue.set(true);
+        if (inFlight.get() < MAX_ENTRIES_IN_FLIGHT) {
+            scheduleFlush(flushExecutor, flushScheduled);
         }
     }
 
-    private CompletableFuture<Reply> add(Command command) {
+    private CompletableFuture<Reply> enqueue(Command command) {
         // Reject it here, because in an entry it would also fail the other commands.
         if (FeatureLevels.neededBy(command) > log.applied().nodes().level()) {
             return CompletableFuture.failedFuture(
                     new UnavailableException("not every node can read this command yet", null));
         }
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
-        if (!waiting.offer(new Waiting(command, answer))) {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        if (!queue.offer(new QueuedCommand(command, reply))) {
             return CompletableFuture.failedFuture(
-                    new OverloadedException(MAX_WAITING + " commands are waiting for the log"));
+                    new OverloadedException(MAX_QUEUED + " commands are waiting for the log"));
         }
-        return answer;
+        return reply;
     }
 
     /** Schedules one send for all commands that arrive before it runs. */
-    private void sendBy(Executor executor, AtomicBoolean isOnItsWay) {
-        if (waiting.isEmpty() || !isOnItsWay.compareAndSet(false, true)) {
+    private void scheduleFlush(Executor executor, AtomicBoolean scheduled) {
+        if (queue.isEmpty() || !scheduled.compareAndSet(false, true)) {
             return;
         }
         try {
-            executor.execute(() -> sendNow(isOnItsWay));
-        } catch (RuntimeException | Error noThread) {
-            sendNow(isOnItsWay);
+            executor.execute(() -> runScheduledFlush(scheduled));
+        } catch (RuntimeException | Error error) {
+            runScheduledFlush(scheduled);
         }
     }
 
-    private void sendNow(AtomicBoolean isOnItsWay) {
-        isOnItsWay.set(false);
-        isDue.set(true);
-        sendWaiting();
+    private void runScheduledFlush(AtomicBoolean scheduled) {
+        scheduled.set(false);
+        flushDue.set(true);
+        drainQueue();
     }
 
-    private void sendWaiting() {
-        while (underWay.get() < MAX_ENTRIES_UNDER_WAY && isDue.getAndSet(false)) {
-            List<Waiting> group = new ArrayList<>(MAX_GROUP);
-            if (waiting.drainTo(group, MAX_GROUP) == MAX_GROUP) {
-                isDue.set(true);
+    private void drainQueue() {
+        while (inFlight.get() < MAX_ENTRIES_IN_FLIGHT && flushDue.getAndSet(false)) {
+            List<QueuedCommand> batch = new ArrayList<>(MAX_BATCH_SIZE);
+            if (queue.drainTo(batch, MAX_BATCH_SIZE) == MAX_BATCH_SIZE) {
+                flushDue.set(true);
             }
-            if (!group.isEmpty()) {
+            if (!batch.isEmpty()) {
                 try {
-                    append(group);
-                } catch (RuntimeException | Error broken) {
+                    append(batch);
+                } catch (RuntimeException | Error error) {
                     // The commands have left the queue, so nothing else would complete them.
-                    answer(group, null, broken);
+                    complete(batch, null, error);
                 }
             }
         }
     }
 
-    private void append(List<Waiting> group) {
-        underWay.incrementAndGet();
+    private void append(List<QueuedCommand> batch) {
+        inFlight.incrementAndGet();
         try {
-            var unused = appended(group).handle((replies, failure) -> {
+            var unused = appendToLog(batch).handle((replies, failure) -> {
                 try {
-                    ended(group, replies, failure);
-                } catch (RuntimeException | Error broken) {
+                    onAppendResult(batch, replies, failure);
+                } catch (RuntimeException | Error error) {
                     // No caller may wait forever. Futures that are already complete keep their result.
-                    answer(group, null, broken);
+                    complete(batch, null, error);
                 } finally {
-                    underWay.decrementAndGet();
-                    sendWaiting();
+                    inFlight.decrementAndGet();
+                    drainQueue();
                 }
                 return replies;
             });
-        } catch (RuntimeException | Error noMemory) {
-            underWay.decrementAndGet();
-            answer(group, null, noMemory);
+        } catch (RuntimeException | Error error) {
+            inFlight.decrementAndGet();
+            complete(batch, null, error);
         }
     }
 
-    private void ended(List<Waiting> group, @Nullable List<Reply> replies, @Nullable Throwable failure) {
-        if (isTooLarge(failure) && group.size() > 1) {
-            append(group.subList(0, group.size() / 2));
-            append(group.subList(group.size() / 2, group.size()));
-        } else if (failure != null && translate(failure) instanceof NoRoomException) {
-            refuseNewWork(group, failure);
+    private void onAppendResult(List<QueuedCommand> batch, @Nullable List<Reply> replies, @Nullable Throwable failure) {
+        if (isTooLarge(failure) && batch.size() > 1) {
+            append(batch.subList(0, batch.size() / 2));
+            append(batch.subList(batch.size() / 2, batch.size()));
+        } else if (failure != null && translate(failure) instanceof InsufficientSpaceException) {
+            refuseNewWork(batch, failure);
         } else {
-            answer(group, replies, failure);
+            complete(batch, replies, failure);
         }
     }
 
@@ -221,12 +221,12 @@ public final class GroupCommit implements Proposer {
      * Appends the batch. An exception from the log becomes a failed future, so that the callers get a result and the
      * in-flight slot is released.
      */
-    private CompletableFuture<List<Reply>> appended(List<Waiting> group) {
+    private CompletableFuture<List<Reply>> appendToLog(List<QueuedCommand> batch) {
         try {
             // Use a copy, because the log may rely on the completion of its own future for counting.
-            return log.append(group.stream().map(Waiting::command).toList())
+            return log.append(batch.stream().map(QueuedCommand::command).toList())
                     .copy()
-                    .orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS);
+                    .orTimeout(appendTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -237,29 +237,29 @@ public final class GroupCommit implements Proposer {
      * does not indicate whether memory or disk space is low, so memory is assumed first if any command would use some.
      * Each retried batch is smaller than the previous one.
      */
-    private void refuseNewWork(List<Waiting> group, Throwable failure) {
+    private void refuseNewWork(List<QueuedCommand> batch, Throwable failure) {
         CoordinatorState state = log.applied();
-        Predicate<Waiting> takesMemory = each -> NewWork.takesMemory(each.command(), state);
-        Predicate<Waiting> isNew =
-                group.stream().anyMatch(takesMemory) ? takesMemory : each -> NewWork.isIn(each.command());
-        Map<Boolean, List<Waiting>> byKind = group.stream().collect(Collectors.partitioningBy(isNew));
-        answer(Objects.requireNonNull(byKind.get(true)), null, failure);
-        List<Waiting> rest = Objects.requireNonNull(byKind.get(false));
-        if (!rest.isEmpty() && rest.size() < group.size()) {
-            append(rest);
+        Predicate<QueuedCommand> usesMemory = queued -> NewWork.takesMemory(queued.command(), state);
+        Predicate<QueuedCommand> isNew =
+                batch.stream().anyMatch(usesMemory) ? usesMemory : queued -> NewWork.startsWork(queued.command());
+        Map<Boolean, List<QueuedCommand>> byKind = batch.stream().collect(Collectors.partitioningBy(isNew));
+        complete(Objects.requireNonNull(byKind.get(true)), null, failure);
+        List<QueuedCommand> remaining = Objects.requireNonNull(byKind.get(false));
+        if (!remaining.isEmpty() && remaining.size() < batch.size()) {
+            append(remaining);
         } else {
-            answer(rest, null, failure);
+            complete(remaining, null, failure);
         }
     }
 
-    private static void answer(List<Waiting> group, @Nullable List<Reply> replies, @Nullable Throwable failure) {
+    private static void complete(List<QueuedCommand> batch, @Nullable List<Reply> replies, @Nullable Throwable failure) {
         if (failure != null || replies == null) {
             RuntimeException reason = translate(failure);
-            group.forEach(each -> each.answer().completeExceptionally(reason));
+            batch.forEach(queued -> queued.reply().completeExceptionally(reason));
             return;
         }
-        for (int i = 0; i < group.size(); i++) {
-            group.get(i).answer().complete(replies.get(i));
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).reply().complete(replies.get(i));
         }
     }
 
@@ -274,7 +274,7 @@ public final class GroupCommit implements Proposer {
             String message = String.valueOf(refused.getMessage());
             return switch (refused.reason()) {
                 case OVERLOADED -> new OverloadedException(message);
-                case NO_SPACE -> new NoRoomException(message);
+                case NO_SPACE -> new InsufficientSpaceException(message);
                 case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> new UnavailableException(message, refused);
             };
         }

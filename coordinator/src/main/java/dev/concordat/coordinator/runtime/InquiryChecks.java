@@ -12,8 +12,8 @@ final class InquiryChecks {
     private InquiryChecks() {}
 
     /** Returns the outcome that follows from the state alone. */
-    static Outcome outcome(CoordinatorState recent, BranchInquiry inquiry) {
-        return recent.outcomeOf(inquiry.transaction(), inquiry.branch(), inquiry.participant());
+    static Outcome outcome(CoordinatorState state, BranchInquiry inquiry) {
+        return state.outcomeOf(inquiry.transaction(), inquiry.branch(), inquiry.participant());
     }
 
     /**
@@ -22,24 +22,24 @@ final class InquiryChecks {
      *
      * @param wallMillis this node's clock
      */
-    static boolean needsRecentTime(CoordinatorState recent, List<BranchInquiry> inquiries, long wallMillis) {
-        return inquiries.stream().anyMatch(inquiry -> looksForgotten(recent, inquiry.transaction(), wallMillis));
+    static boolean needsTimeAdvance(CoordinatorState state, List<BranchInquiry> inquiries, long wallMillis) {
+        return inquiries.stream().anyMatch(inquiry -> isForgottenByWallClock(state, inquiry.transaction(), wallMillis));
     }
 
     /** Whether the id is forgotten by this node's clock, but not yet by log time. */
-    private static boolean looksForgotten(CoordinatorState recent, TransactionId id, long wallMillis) {
+    private static boolean isForgottenByWallClock(CoordinatorState state, TransactionId id, long wallMillis) {
         Duration age = Duration.ofMillis(wallMillis - id.createdAtMillis());
-        return recent.table().find(id) == null
-                && !recent.isForgotten(id)
-                && !recent.isLost(id)
-                && age.compareTo(recent.policy().maxLifetime()) > 0;
+        return state.table().find(id) == null
+                && !state.isForgotten(id)
+                && !state.isLost(id)
+                && age.compareTo(state.policy().maxLifetime()) > 0;
     }
 
     /** Whether the outcome needs a log entry, because the transaction is unknown and the branch has waited too long. */
-    static boolean needsEntry(CoordinatorState recent, BranchInquiry inquiry) {
+    static boolean needsEntry(CoordinatorState state, BranchInquiry inquiry) {
         return inquiry.expired()
-                && outcome(recent, inquiry) == Outcome.PENDING
-                && !recent.isLost(inquiry.transaction())
-                && recent.table().find(inquiry.transaction()) == null;
+                && outcome(state, inquiry) == Outcome.PENDING
+                && !state.isLost(inquiry.transaction())
+                && state.table().find(inquiry.transaction()) == null;
     }
 }

@@ -27,34 +27,34 @@ final class InquiryFlow {
         return undecided;
     }
 
-    List<Outcome> answer(List<BranchInquiry> inquiries) {
-        InquiryPlan answer = new InquiryPlan(inquiries);
-        InquiryPlan.Step step = answer.start();
+    List<Outcome> resolve(List<BranchInquiry> inquiries) {
+        InquiryPlan plan = new InquiryPlan(inquiries);
+        InquiryPlan.Step step = plan.start();
         while (true) {
             switch (step) {
-                case InquiryPlan.Step.Answer over -> {
-                    undecided.record(inquiries, over.outcomes());
-                    return over.outcomes();
+                case InquiryPlan.Step.Respond respond -> {
+                    undecided.record(inquiries, respond.outcomes());
+                    return respond.outcomes();
                 }
-                case InquiryPlan.Step.Read read -> step = answer.read(log.read(), clock.millis());
+                case InquiryPlan.Step.Read read -> step = plan.onRead(log.read(), clock.millis());
                 case InquiryPlan.Step.Apply apply -> {
                     log.apply(apply.command());
-                    step = answer.applied();
+                    step = plan.onApplied();
                 }
-                case InquiryPlan.Step.Propose propose -> step = answer.proposed(repliesTo(propose.commands()));
+                case InquiryPlan.Step.Propose propose -> step = plan.onReplies(submitAll(propose.commands()));
             }
         }
     }
 
-    private List<Optional<Reply>> repliesTo(List<Command> commands) {
+    private List<Optional<Reply>> submitAll(List<Command> commands) {
         List<CompletableFuture<Optional<Reply>>> replies = commands.stream()
-                .map(command -> replied(proposer.submit(command)))
+                .map(command -> emptyOnFailure(proposer.submit(command)))
                 .toList();
         return replies.stream().map(CompletableFuture::join).toList();
     }
 
     /** Maps any failure to an empty result. */
-    static CompletableFuture<Optional<Reply>> replied(CompletableFuture<Reply> submitted) {
+    static CompletableFuture<Optional<Reply>> emptyOnFailure(CompletableFuture<Reply> submitted) {
         return submitted.handle((reply, failure) -> failure == null ? Optional.of(reply) : Optional.empty());
     }
 }

@@ -22,22 +22,22 @@ final class InquiryPlan {
     /** The next action for the runner. A failed step ends the request. */
     sealed interface Step {
 
-        /** Perform a linearizable read, then call {@link #read}. */
+        /** Perform a linearizable read, then call {@link #onRead}. */
         record Read() implements Step {}
 
-        /** Advance log time to the wall clock, then call {@link #applied}. */
+        /** Advance log time to the wall clock, then call {@link #onApplied}. */
         record Apply(Command command) implements Step {}
 
-        /** Propose these commands together, so that they share a flush, then call {@link #proposed}. */
+        /** Propose these commands together, so that they share a flush, then call {@link #onReplies}. */
         record Propose(List<Command> commands) implements Step {}
 
         /** Finished: return these outcomes, which are in the order of the inquiries. */
-        record Answer(List<Outcome> outcomes) implements Step {}
+        record Respond(List<Outcome> outcomes) implements Step {}
     }
 
     private final List<BranchInquiry> inquiries;
-    private final List<Optional<Outcome>> known = new ArrayList<>();
-    private boolean advanced;
+    private final List<Optional<Outcome>> knownOutcomes = new ArrayList<>();
+    private boolean timeAdvanced;
 
     InquiryPlan(List<BranchInquiry> inquiries) {
         this.inquiries = List.copyOf(inquiries);
@@ -52,25 +52,25 @@ final class InquiryPlan {
      *
      * @param wallMillis this node's clock
      */
-    Step read(CoordinatorState recent, long wallMillis) {
-        if (!advanced && InquiryChecks.needsRecentTime(recent, inquiries, wallMillis)) {
-            advanced = true;
+    Step onRead(CoordinatorState state, long wallMillis) {
+        if (!timeAdvanced && InquiryChecks.needsTimeAdvance(state, inquiries, wallMillis)) {
+            timeAdvanced = true;
             return new Step.Apply(new Command.AdvanceTime());
         }
         List<Command> commands = new ArrayList<>();
         for (BranchInquiry inquiry : inquiries) {
-            if (InquiryChecks.needsEntry(recent, inquiry)) {
+            if (InquiryChecks.needsEntry(state, inquiry)) {
                 commands.add(new Command.InquireExpired(inquiry.transaction(), inquiry.branch()));
-                known.add(Optional.empty());
+                knownOutcomes.add(Optional.empty());
             } else {
-                known.add(Optional.of(InquiryChecks.outcome(recent, inquiry)));
+                knownOutcomes.add(Optional.of(InquiryChecks.outcome(state, inquiry)));
             }
         }
-        return commands.isEmpty() ? proposed(List.of()) : new Step.Propose(commands);
+        return commands.isEmpty() ? onReplies(List.of()) : new Step.Propose(commands);
     }
 
     /** Reads the state again, now that log time has been advanced. */
-    Step applied() {
+    Step onApplied() {
         return new Step.Read();
     }
 
@@ -79,14 +79,14 @@ final class InquiryPlan {
      *
      * @param replies the replies in the order of the commands; empty for a command that failed
      */
-    Step proposed(List<Optional<Reply>> replies) {
-        Iterator<Optional<Reply>> next = replies.iterator();
+    Step onReplies(List<Optional<Reply>> replies) {
+        Iterator<Optional<Reply>> replyIterator = replies.iterator();
         List<Outcome> outcomes = new ArrayList<>();
-        for (int i = 0; i < known.size(); i++) {
+        for (int i = 0; i < knownOutcomes.size(); i++) {
             BranchInquiry inquiry = inquiries.get(i);
-            outcomes.add(known.get(i).orElseGet(() -> outcomeOf(inquiry, next.next())));
+            outcomes.add(knownOutcomes.get(i).orElseGet(() -> outcomeOf(inquiry, replyIterator.next())));
         }
-        return new Step.Answer(outcomes);
+        return new Step.Respond(outcomes);
     }
 
     /**
@@ -94,8 +94,8 @@ final class InquiryPlan {
      * contain another participant's branch of that id, so the next inquiry gets the outcome from the state.
      */
     private static Outcome outcomeOf(BranchInquiry inquiry, Optional<Reply> reply) {
-        boolean answered = reply.isPresent() && reply.get() instanceof Reply.Answered;
-        Outcome outcome = answered ? ((Reply.Answered) reply.get()).outcome() : Outcome.PENDING;
+        boolean hasOutcome = reply.isPresent() && reply.get() instanceof Reply.InquiryOutcome;
+        Outcome outcome = hasOutcome ? ((Reply.InquiryOutcome) reply.get()).outcome() : Outcome.PENDING;
         return outcome == Outcome.COMMIT && inquiry.participant() != null ? Outcome.PENDING : outcome;
     }
 }

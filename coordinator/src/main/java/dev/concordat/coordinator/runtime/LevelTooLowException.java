@@ -28,23 +28,23 @@ public final class LevelTooLowException extends RuntimeException {
      * @param nodes the nodes as they announced themselves
      */
     static @Nullable LevelTooLowException refusalOf(List<BranchSpec> branches, ClusterNodes nodes) {
-        int needed = FeatureLevels.neededBy(branches);
-        return needed > nodes.level() ? of("A branch that names its instance", needed, nodes) : null;
+        int requiredLevel = FeatureLevels.neededBy(branches);
+        return requiredLevel > nodes.level() ? of("A branch that names its instance", requiredLevel, nodes) : null;
     }
 
-    static LevelTooLowException of(String what, int needed, ClusterNodes nodes) {
-        List<ClusterNode> old = nodes.nodes().values().stream()
-                .filter(node -> node.level() < needed)
+    static LevelTooLowException of(String feature, int requiredLevel, ClusterNodes nodes) {
+        List<ClusterNode> outdated = nodes.nodes().values().stream()
+                .filter(node -> node.level() < requiredLevel)
                 .toList();
-        String remedy = old.isEmpty()
+        String remedy = outdated.isEmpty()
                 ? "The level rises automatically shortly after the last node has started: retry the request."
-                : "Upgrade " + named(old) + ", and retry the request.";
-        return new LevelTooLowException(what + " needs feature level " + needed + ", and the cluster is at level "
+                : "Upgrade " + describe(outdated) + ", and retry the request.";
+        return new LevelTooLowException(feature + " needs feature level " + requiredLevel + ", and the cluster is at level "
                 + nodes.level() + ". " + remedy);
     }
 
-    private static String named(List<ClusterNode> old) {
-        return old.stream()
+    private static String describe(List<ClusterNode> outdated) {
+        return outdated.stream()
                 .map(node -> "node " + node.node() + " (build " + node.build() + ", up to level " + node.level() + ")")
                 .collect(Collectors.joining(", "));
     }

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 final class LevelWait {
 
     /** Less than the 2 s that the starter gives a registration. */
-    private static final Duration LIMIT = Duration.ofMillis(800);
+    private static final Duration TIMEOUT = Duration.ofMillis(800);
 
-    private static final Duration STEP = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private LevelWait() {}
 
@@ -18,14 +18,14 @@ final class LevelWait {
      * Waits briefly, and returns whether the level is active. Returns immediately if a node is known to run a version
      * that does not support it.
      */
-    static boolean reaches(int level, Supplier<ClusterNodes> applied) {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        for (ClusterNodes nodes = applied.get(); nodes.level() < level; nodes = applied.get()) {
-            if (System.nanoTime() - end > 0 || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
+    static boolean await(int level, Supplier<ClusterNodes> currentNodes) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        for (ClusterNodes nodes = currentNodes.get(); nodes.level() < level; nodes = currentNodes.get()) {
+            if (System.nanoTime() - deadline > 0 || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
                 return false;
             }
             try {
-                Thread.sleep(STEP);
+                Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

@@ -20,32 +20,32 @@ public final class LockRequestLimiter {
     /** An open request or poll holds this much, mostly in Tomcat's buffers. */
     private static final long BYTES_PER_REQUEST = 128 * 1024;
 
-    private static final long BYTES_OF_IDLE_NODE = 64 * 1024 * 1024;
+    private static final long IDLE_HEAP_BYTES = 64 * 1024 * 1024;
 
     /** Requests beyond the capacity that may still take a free lock, but may not wait. Also the smallest capacity. */
     private static final int RESERVE = 64;
 
     /** How many requests may wait for the log at once. A commit waits behind no more than these. */
-    private static final int TURNS = 128;
+    private static final int WRITE_PERMITS = 128;
 
-    private static final int NAMES_PER_TURN = 8;
+    private static final int NAMES_PER_PERMIT = 8;
 
-    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(4);
 
-    private final Semaphore turns = new Semaphore(TURNS, true);
+    private final Semaphore writePermits = new Semaphore(WRITE_PERMITS, true);
     private final long capacity;
-    private final IntSupplier polls;
-    private final AtomicInteger open = new AtomicInteger();
+    private final IntSupplier openPolls;
+    private final AtomicInteger openRequests = new AtomicInteger();
 
     /**
      * Creates the limiter of a node.
      *
      * @param heapBytes the space for long-lived objects, of which a quarter has to stay free
-     * @param polls returns the number of open polls, which use the same space
+     * @param openPolls returns the number of open polls, which use the same space
      */
-    public LockRequestLimiter(long heapBytes, IntSupplier polls) {
-        this.capacity = (heapBytes / 4 * 3 - BYTES_OF_IDLE_NODE) / BYTES_PER_REQUEST;
-        this.polls = polls;
+    public LockRequestLimiter(long heapBytes, IntSupplier openPolls) {
+        this.capacity = (heapBytes / 4 * 3 - IDLE_HEAP_BYTES) / BYTES_PER_REQUEST;
+        this.openPolls = openPolls;
     }
 
     /**
@@ -54,8 +54,8 @@ public final class LockRequestLimiter {
      * @throws OverloadedException if it would have to wait and the node is at its capacity, or if the reserve is used too
      */
     Reply execute(LockOperation.Acquire request, Function<LockOperation.Acquire, Reply> acquisition) {
-        long limit = Math.max(RESERVE, capacity - polls.getAsInt());
-        int position = open.incrementAndGet();
+        long limit = Math.max(RESERVE, capacity - openPolls.getAsInt());
+        int position = openRequests.incrementAndGet();
         try {
             if (position <= limit) {
                 return acquisition.apply(request);
@@ -70,7 +70,7 @@ public final class LockRequestLimiter {
             throw new OverloadedException(
                     limit + " requests for locks are open at this node, the most that its heap (-Xmx) allows");
         } finally {
-            open.decrementAndGet();
+            openRequests.decrementAndGet();
         }
     }
 
@@ -79,11 +79,11 @@ public final class LockRequestLimiter {
      *
      * @throws OverloadedException if that takes too long
      */
-    Reply inTurn(LockOperation.Acquire request, Supplier<Reply> write) {
-        int needed = Math.ceilDiv(request.names().size(), NAMES_PER_TURN);
-        Duration timeout = SHORTEST_TIMEOUT.plus(request.maxWait());
+    Reply withWritePermit(LockOperation.Acquire request, Supplier<Reply> write) {
+        int permits = Math.ceilDiv(request.names().size(), NAMES_PER_PERMIT);
+        Duration timeout = MIN_TIMEOUT.plus(request.maxWait());
         try {
-            if (!turns.tryAcquire(needed, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!writePermits.tryAcquire(permits, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new OverloadedException(
                         "earlier requests for locks have filled the log's queue for " + timeout.toSeconds() + " s");
             }
@@ -94,7 +94,7 @@ public final class LockRequestLimiter {
         try {
             return write.get();
         } finally {
-            turns.release(needed);
+            writePermits.release(permits);
         }
     }
 }

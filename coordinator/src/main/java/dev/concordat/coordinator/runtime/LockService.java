@@ -27,12 +27,12 @@ public final class LockService {
     /** The number of waiters from which a further one is not urgent, because its turn is that many entries away. */
     private static final int LONG_QUEUE = 8;
 
-    /** A shorter wait would be noticeably extended by {@link GroupCommit#PATIENCE}. */
+    /** A shorter wait would be noticeably extended by {@link GroupCommit#LINGER}. */
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private final LogAccess log;
     private final LockWatch watch;
-    private final Admission admission;
+    private final TransactionAdmission transactionAdmission;
     private final InstantSource clock;
     private final LockRequestLimiter limiter;
     private final Duration maxTtl;
@@ -40,13 +40,13 @@ public final class LockService {
     public LockService(
             LogAccess log,
             LockWatch watch,
-            Admission admission,
+            TransactionAdmission transactionAdmission,
             InstantSource clock,
             LockRequestLimiter limiter,
             Duration maxTtl) {
         this.log = log;
         this.watch = watch;
-        this.admission = admission;
+        this.transactionAdmission = transactionAdmission;
         this.clock = clock;
         this.limiter = limiter;
         this.maxTtl = maxTtl;
@@ -68,34 +68,34 @@ public final class LockService {
     }
 
     private Reply acquireAdmitted(LockOperation.Acquire acquire, BooleanSupplier isAbandoned) {
-        long end = System.nanoTime() + acquire.maxWait().toNanos();
+        long deadline = System.nanoTime() + acquire.maxWait().toNanos();
         if (acquire.holder() instanceof LockHolder.Transaction holder) {
-            admission.admit(holder.id(), log.applied());
+            transactionAdmission.admit(holder.id(), log.applied());
         }
-        long request = ThreadLocalRandom.current().nextLong();
-        Reply reply = limiter.inTurn(acquire, () -> apply(request, acquire));
+        long requestId = ThreadLocalRandom.current().nextLong();
+        Reply reply = limiter.withWritePermit(acquire, () -> apply(requestId, acquire));
         if (!(reply instanceof Reply.OfLocks result && result.result() instanceof LockResult.Queued)) {
             return reply;
         }
         try {
-            return afterWaiting(request, acquire, end, isAbandoned);
-        } catch (UnavailableException | OverloadedException | NoRoomException e) {
+            return awaitGrant(requestId, acquire, deadline, isAbandoned);
+        } catch (UnavailableException | OverloadedException | InsufficientSpaceException e) {
             throw new IndeterminateException("the request for locks may still be granted", e);
         }
     }
 
-    private Reply afterWaiting(long request, LockOperation.Acquire acquire, long end, BooleanSupplier isAbandoned) {
-        boolean stopped = !await(request, end, isAbandoned);
+    private Reply awaitGrant(long requestId, LockOperation.Acquire acquire, long deadline, BooleanSupplier isAbandoned) {
+        boolean stopped = !await(requestId, deadline, isAbandoned);
         if (stopped) {
             // Log time may end the wait before this turn comes.
-            limiter.inTurn(
+            limiter.withWritePermit(
                     acquire,
-                    () -> log.applied().locks().isWaiting(request)
-                            ? log.apply(new Command.Locking(request, new LockOperation.StopWaiting()))
-                            : new Reply.Noted());
+                    () -> log.applied().locks().isWaiting(requestId)
+                            ? log.apply(new Command.Locking(requestId, new LockOperation.StopWaiting()))
+                            : new Reply.NoResult());
         }
-        endOverdue(acquire);
-        Reply reply = LockRules.standing(log.applied(), request, acquire);
+        expireOverdue(acquire);
+        Reply reply = LockRules.currentReply(log.applied(), requestId, acquire);
         if (stopped
                 && watch.isStopping()
                 && reply instanceof Reply.OfLocks result
@@ -106,12 +106,12 @@ public final class LockService {
     }
 
     /** Returns whether the request has left the queue. */
-    private boolean await(long request, long end, BooleanSupplier isAbandoned) {
+    private boolean await(long requestId, long deadline, BooleanSupplier isAbandoned) {
         try {
-            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+            for (long remaining = deadline - System.nanoTime(); remaining > 0; remaining = deadline - System.nanoTime()) {
                 if (watch.await(
-                        request,
-                        Duration.ofNanos(Math.min(left, watch.checkInterval().toNanos())))) {
+                        requestId,
+                        Duration.ofNanos(Math.min(remaining, watch.checkInterval().toNanos())))) {
                     return true;
                 }
                 if (watch.isStopping() || isAbandoned.getAsBoolean()) {
@@ -129,7 +129,7 @@ public final class LockService {
      * Brings the state up to date if the wait has outlasted the transaction's deadline, or this node was paused beyond
      * the end of the lock that it was granted.
      */
-    private void endOverdue(LockOperation.Acquire acquire) {
+    private void expireOverdue(LockOperation.Acquire acquire) {
         CoordinatorState state = log.applied();
         LogTime now = LogTime.max(state.now(), new LogTime(clock.millis()));
         if (acquire.holder() instanceof LockHolder.Transaction holder) {
@@ -146,16 +146,16 @@ public final class LockService {
         return apply(ThreadLocalRandom.current().nextLong(), operation);
     }
 
-    private Reply apply(long request, LockOperation operation) {
-        int needed = FeatureLevels.neededByLocks();
+    private Reply apply(long requestId, LockOperation operation) {
+        int requiredLevel = FeatureLevels.neededByLocks();
         // A node that is catching up must not be mistaken for an old version, so the read comes before the rejection.
-        if (log.applied().nodes().level() < needed
-                && log.read().nodes().level() < needed
-                && !LevelWait.reaches(needed, () -> log.applied().nodes())) {
-            throw LevelTooLowException.of("A lock", needed, log.applied().nodes());
+        if (log.applied().nodes().level() < requiredLevel
+                && log.read().nodes().level() < requiredLevel
+                && !LevelWait.await(requiredLevel, () -> log.applied().nodes())) {
+            throw LevelTooLowException.of("A lock", requiredLevel, log.applied().nodes());
         }
-        Command command = new Command.Locking(request, operation);
-        return joinsLongQueue(operation) ? log.applyWithOthers(command) : log.apply(command);
+        Command command = new Command.Locking(requestId, operation);
+        return joinsLongQueue(operation) ? log.applyBatched(command) : log.apply(command);
     }
 
     /** Such a request shares the entry of the next release, which halves the entries of a contended lock. */

@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 /** Wakes the callers on this node whose lock requests have left the queue. Thread-safe. */
 public final class LockWatch implements AppliedListener {
 
-    private static final long SHORTEST_CHECK_MILLIS = 100;
+    private static final long MIN_CHECK_MILLIS = 100;
     private static final int CHECKS_PER_MILLISECOND = 2;
 
-    private final Map<Long, CountDownLatch> watched = new ConcurrentHashMap<>();
+    private final Map<Long, CountDownLatch> latches = new ConcurrentHashMap<>();
     private final StateView states;
     private volatile boolean stopping;
-    private Object checked = LockTable.UNUSED.waiters();
+    private Object lastWaiters = LockTable.UNUSED.waiters();
 
     public LockWatch(StateView states) {
         this.states = states;
@@ -28,21 +28,21 @@ public final class LockWatch implements AppliedListener {
     /**
      * Waits until a request that this node has applied is no longer queued.
      *
-     * @return false if it is still queued after {@code within}
+     * @return false if it is still queued after {@code timeout}
      */
-    boolean await(long request, Duration within) throws InterruptedException {
-        CountDownLatch ended = new CountDownLatch(1);
-        watched.put(request, ended);
+    boolean await(long requestId, Duration timeout) throws InterruptedException {
+        CountDownLatch dequeued = new CountDownLatch(1);
+        latches.put(requestId, dequeued);
         try {
-            return !states.applied().locks().isWaiting(request) || ended.await(within.toNanos(), TimeUnit.NANOSECONDS);
+            return !states.applied().locks().isWaiting(requestId) || dequeued.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } finally {
-            watched.remove(request);
+            latches.remove(requestId);
         }
     }
 
     /** Returns how often a waiting request checks its client. Thousands of waiters check less often, to save CPU time. */
     Duration checkInterval() {
-        return Duration.ofMillis(Math.max(SHORTEST_CHECK_MILLIS, watched.size() / CHECKS_PER_MILLISECOND));
+        return Duration.ofMillis(Math.max(MIN_CHECK_MILLIS, latches.size() / CHECKS_PER_MILLISECOND));
     }
 
     /** Makes waiting callers give up, so that they do not delay a graceful shutdown. */
@@ -57,20 +57,20 @@ public final class LockWatch implements AppliedListener {
     /** Reads the state and not the effects, because an installed snapshot can end a wait too. */
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public void applied(List<Effect> effects, CoordinatorState after) {
-        if (after.locks().waiters() != checked) {
-            checked = after.locks().waiters();
-            watched.forEach((request, ended) -> {
-                if (!after.locks().isWaiting(request)) {
-                    ended.countDown();
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
+        if (after.locks().waiters() != lastWaiters) {
+            lastWaiters = after.locks().waiters();
+            latches.forEach((requestId, dequeued) -> {
+                if (!after.locks().isWaiting(requestId)) {
+                    dequeued.countDown();
                 }
             });
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {}
+    public void onLeaderReady(CoordinatorState state) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 }

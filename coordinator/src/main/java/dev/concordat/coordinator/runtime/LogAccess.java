@@ -18,17 +18,17 @@ public final class LogAccess {
 
     private final ReplicatedLog log;
     private final Proposer proposer;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Creates the access to a log.
      *
-     * @param patience how long a call keeps retrying while there is no leader
+     * @param timeout how long a call keeps retrying while there is no leader
      */
-    public LogAccess(ReplicatedLog log, Proposer proposer, Duration patience) {
+    public LogAccess(ReplicatedLog log, Proposer proposer, Duration timeout) {
         this.log = log;
         this.proposer = proposer;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -36,62 +36,62 @@ public final class LogAccess {
      *
      * @throws UnavailableException if the log is unavailable; the command had no effect
      * @throws OverloadedException if a load limit is reached; the command had no effect
-     * @throws NoRoomException if disk space or memory is low; the command had no effect
+     * @throws InsufficientSpaceException if disk space or memory is low; the command had no effect
      * @throws IndeterminateException if the command may have been applied
      */
     public Reply apply(Command command) {
-        return begin(command).end();
+        return begin(command).await();
     }
 
-    /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitWithOthers}. */
-    Reply applyWithOthers(Command command) {
-        return new Submitted(command, proposer.submitWithOthers(command), new RetryPlan(System.nanoTime(), patience))
-                .end();
+    /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitBatched}. */
+    Reply applyBatched(Command command) {
+        return new PendingCommand(command, proposer.submitBatched(command), new RetryPlan(System.nanoTime(), timeout))
+                .await();
     }
 
     /** Starts {@link #apply} without blocking. */
     PendingCall<Reply> begin(Command command) {
-        return new Submitted(command, proposer.submit(command), new RetryPlan(System.nanoTime(), patience));
+        return new PendingCommand(command, proposer.submit(command), new RetryPlan(System.nanoTime(), timeout));
     }
 
-    private final class Submitted implements PendingCall<Reply> {
+    private final class PendingCommand implements PendingCall<Reply> {
 
         private final Command command;
         private final RetryPlan plan;
-        private @Nullable CompletableFuture<Reply> first;
+        private @Nullable CompletableFuture<Reply> firstAttempt;
 
-        private Submitted(Command command, CompletableFuture<Reply> first, RetryPlan plan) {
+        private PendingCommand(Command command, CompletableFuture<Reply> firstAttempt, RetryPlan plan) {
             this.command = command;
-            this.first = first;
+            this.firstAttempt = firstAttempt;
             this.plan = plan;
         }
 
-        /** Leaves a failure to {@link #end}, which may retry. */
+        /** Leaves a failure to {@link #await}, which may retry. */
         @Override
-        public @Nullable Reply soon() {
-            CompletableFuture<Reply> begun = first;
-            if (begun == null) {
+        public @Nullable Reply awaitFirstEntry() {
+            CompletableFuture<Reply> attempt = firstAttempt;
+            if (attempt == null) {
                 return null;
             }
             try {
-                return answer(hurried(begun));
+                return awaitResult(flushIfPending(attempt));
             } catch (ExecutionException e) {
                 return null;
             }
         }
 
         @Override
-        public Reply end() {
-            return persist(plan, () -> {
-                CompletableFuture<Reply> begun = first;
-                first = null;
-                return hurried(begun == null ? proposer.submit(command) : begun);
+        public Reply await() {
+            return withRetries(plan, () -> {
+                CompletableFuture<Reply> attempt = firstAttempt;
+                firstAttempt = null;
+                return flushIfPending(attempt == null ? proposer.submit(command) : attempt);
             });
         }
 
-        private CompletableFuture<Reply> hurried(CompletableFuture<Reply> attempt) {
+        private CompletableFuture<Reply> flushIfPending(CompletableFuture<Reply> attempt) {
             if (!attempt.isDone()) {
-                proposer.hurry();
+                proposer.flushIfOnlyCaller();
             }
             return attempt;
         }
@@ -104,9 +104,9 @@ public final class LogAccess {
      */
     public CoordinatorState read() {
         try {
-            return persist(
-                    new RetryPlan(System.nanoTime(), patience),
-                    () -> log.read().copy().orTimeout(patience.multipliedBy(4).toMillis(), TimeUnit.MILLISECONDS));
+            return withRetries(
+                    new RetryPlan(System.nanoTime(), timeout),
+                    () -> log.read().copy().orTimeout(timeout.multipliedBy(4).toMillis(), TimeUnit.MILLISECONDS));
         } catch (IndeterminateException e) {
             throw new UnavailableException("could not read state that is confirmed to be up to date", e);
         }
@@ -138,19 +138,19 @@ public final class LogAccess {
      * @param attempt supplies futures that time out on their own. A timer per caller would cost as much as all the rest
      *     of the wait
      */
-    private <T> T persist(RetryPlan plan, Supplier<CompletableFuture<T>> attempt) {
+    private <T> T withRetries(RetryPlan plan, Supplier<CompletableFuture<T>> attempt) {
         while (true) {
             RuntimeException failure;
             try {
-                return answer(attempt.get());
+                return awaitResult(attempt.get());
             } catch (ExecutionException e) {
-                failure = known(e.getCause());
+                failure = translate(e.getCause());
             }
-            pause(plan.afterFailure(failure, System.nanoTime()));
+            sleep(plan.afterFailure(failure, System.nanoTime()));
         }
     }
 
-    private static <T> T answer(CompletableFuture<T> attempt) throws ExecutionException {
+    private static <T> T awaitResult(CompletableFuture<T> attempt) throws ExecutionException {
         try {
             return attempt.get();
         } catch (InterruptedException e) {
@@ -159,18 +159,18 @@ public final class LogAccess {
         }
     }
 
-    static RuntimeException known(@Nullable Throwable cause) {
+    static RuntimeException translate(@Nullable Throwable cause) {
         return cause instanceof UnavailableException
                         || cause instanceof OverloadedException
-                        || cause instanceof NoRoomException
+                        || cause instanceof InsufficientSpaceException
                         || cause instanceof IndeterminateException
                 ? (RuntimeException) cause
                 : GroupCommit.translate(cause);
     }
 
-    private static void pause(Duration length) {
+    private static void sleep(Duration duration) {
         try {
-            Thread.sleep(length);
+            Thread.sleep(duration);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IndeterminateException("interrupted while waiting for a leader", e);

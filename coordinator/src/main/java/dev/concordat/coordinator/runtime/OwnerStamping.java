@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class OwnerStamping {
 
     /** How long to wait for the feature level, which a new cluster raises within moments of its start. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** How long the result of a read counts as recent. */
-    private static final Duration RECENT = Duration.ofSeconds(1);
+    private static final Duration READ_VALIDITY = Duration.ofSeconds(1);
 
     private final LogAccess log;
-    private final long patienceEnds = System.nanoTime() + PATIENCE.toNanos();
-    private volatile long recentUntil = System.nanoTime();
+    private final long levelDeadline = System.nanoTime() + LEVEL_TIMEOUT.toNanos();
+    private volatile long readValidUntil = System.nanoTime();
 
     OwnerStamping(LogAccess log) {
         this.log = log;
@@ -32,12 +32,12 @@ final class OwnerStamping {
 
     /** Returns the name if it may be written, otherwise null. Waits briefly for the level of a new cluster. */
     @Nullable
-    String writable(@Nullable String name) {
-        if (name == null || name.equals(Header.NO_NAME)) {
-            return writableNow(name);
+    String awaitWritableName(@Nullable String name) {
+        if (name == null || name.equals(Header.ANONYMOUS)) {
+            return nameIfWritable(name);
         }
-        while (!areReadable()) {
-            if (isHeldBack(log.applied().nodes()) || System.nanoTime() - patienceEnds >= 0) {
+        while (!areNamesSupported()) {
+            if (hasOutdatedNode(log.applied().nodes()) || System.nanoTime() - levelDeadline >= 0) {
                 return null;
             }
             pause();
@@ -47,8 +47,8 @@ final class OwnerStamping {
 
     /** Returns the name if it may be written right now, otherwise null. */
     @Nullable
-    String writableNow(@Nullable String name) {
-        return name == null || areReadable() ? name : null;
+    String nameIfWritable(@Nullable String name) {
+        return name == null || areNamesSupported() ? name : null;
     }
 
     /**
@@ -56,58 +56,58 @@ final class OwnerStamping {
      * that has just started may have applied only old entries. A command that it wrote without a name would bypass the
      * ownership check (S25).
      */
-    private boolean areReadable() {
+    private boolean areNamesSupported() {
         long now = System.nanoTime();
-        if (isLevelTooLow() && now - recentUntil >= 0) {
+        if (isLevelTooLow() && now - readValidUntil >= 0) {
             log.read();
-            recentUntil = now + RECENT.toNanos();
+            readValidUntil = now + READ_VALIDITY.toNanos();
         }
         return !isLevelTooLow();
     }
 
-    /** Whether the result of {@link #writable} for this name is known without querying other nodes. */
-    boolean isSettled(@Nullable String name) {
+    /** Whether the result of {@link #awaitWritableName} for this name is known without querying other nodes. */
+    boolean isWritableWithoutBlocking(@Nullable String name) {
         return name == null || !isLevelTooLow();
     }
 
     private boolean isLevelTooLow() {
-        return log.applied().nodes().level() < FeatureLevels.neededByNames();
+        return log.applied().nodes().level() < FeatureLevels.neededByOwners();
     }
 
     /** A request that can be executed as an owner, as an operator, or as neither. */
     @FunctionalInterface
-    interface Call {
-        Reply as(@Nullable String owner, @Nullable String operator);
+    interface StampedCall {
+        Reply executeAs(@Nullable String owner, @Nullable String operator);
     }
 
     /** Executes the request as the caller, and again as an operator if another principal owns the transaction. */
-    Reply answer(Requester asker, Call call) {
-        return orAsOperator(call.as(writable(asker.principal()), null), asker, call);
+    Reply execute(Requester requester, StampedCall stampedCall) {
+        return retryAsOperatorIfNeeded(stampedCall.executeAs(awaitWritableName(requester.principal()), null), requester, stampedCall);
     }
 
     /**
      * Repeats the call as an operator if it was rejected for ownership and the caller is an operator.
      *
-     * @param reply the reply to the same call made as the {@linkplain #writable writable} principal
+     * @param reply the reply to the same call made as the {@linkplain #awaitWritableName writable} principal
      */
-    Reply orAsOperator(Reply reply, Requester asker, Call call) {
-        return isForOperator(reply, asker) ? call.as(null, writableNow(asker.operator())) : reply;
+    Reply retryAsOperatorIfNeeded(Reply reply, Requester requester, StampedCall stampedCall) {
+        return needsOperatorRetry(reply, requester) ? stampedCall.executeAs(null, nameIfWritable(requester.operator())) : reply;
     }
 
     /** Whether the caller was rejected as not being the owner, and may retry as an operator. */
-    static boolean isForOperator(Reply reply, Requester asker) {
-        return asker.operator() != null
+    static boolean needsOperatorRetry(Reply reply, Requester requester) {
+        return requester.operator() != null
                 && reply instanceof Reply.Rejected rejected
                 && rejected.rejection() instanceof Rejection.NotOwner;
     }
 
-    private static boolean isHeldBack(ClusterNodes nodes) {
-        return nodes.nodes().values().stream().anyMatch(node -> node.level() < FeatureLevels.neededByNames());
+    private static boolean hasOutdatedNode(ClusterNodes nodes) {
+        return nodes.nodes().values().stream().anyMatch(node -> node.level() < FeatureLevels.neededByOwners());
     }
 
     private static void pause() {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnavailableException("interrupted while the nodes agree on what they can read", e);

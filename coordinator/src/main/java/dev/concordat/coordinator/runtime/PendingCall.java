@@ -13,36 +13,36 @@ public interface PendingCall<T> {
     /**
      * Waits for one log entry and for nothing else.
      *
-     * @return the result if it is then known, or null if {@link #end} has more to do
+     * @return the result if it is then known, or null if {@link #await} has more to do
      */
     @Nullable
-    T soon();
+    T awaitFirstEntry();
 
     /** Completes the call, blocking as long as necessary. Run it on its own thread if it would delay other calls. */
-    T end();
+    T await();
 
-    /** Whether {@link #end} only waits for work that proceeds on its own, so that calls may be ended sequentially. */
-    default boolean isUnderWay() {
+    /** Whether {@link #await} only waits for work that proceeds on its own, so that calls may be ended sequentially. */
+    default boolean isInFlight() {
         return false;
     }
 
     /** Returns a view of this call with its result converted. */
-    default <R> PendingCall<R> map(Function<? super T, ? extends R> reading) {
+    default <R> PendingCall<R> map(Function<? super T, ? extends R> mapper) {
         return new PendingCall<>() {
             @Override
-            public @Nullable R soon() {
-                T reached = PendingCall.this.soon();
-                return reached == null ? null : reading.apply(reached);
+            public @Nullable R awaitFirstEntry() {
+                T result = PendingCall.this.awaitFirstEntry();
+                return result == null ? null : mapper.apply(result);
             }
 
             @Override
-            public R end() {
-                return reading.apply(PendingCall.this.end());
+            public R await() {
+                return mapper.apply(PendingCall.this.await());
             }
 
             @Override
-            public boolean isUnderWay() {
-                return PendingCall.this.isUnderWay();
+            public boolean isInFlight() {
+                return PendingCall.this.isInFlight();
             }
         };
     }

@@ -19,15 +19,15 @@ public final class PolicyAdoption implements AppliedListener {
 
     /** The next leader repeats a failed attempt. Until then, the previous policy applies. */
     @Override
-    public void leading(CoordinatorState state) {
+    public void onLeaderReady(CoordinatorState state) {
         if (!state.policy().equals(configured)) {
             var ignored = proposer.submit(new Command.AdoptPolicy(configured));
         }
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {}
+    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
-    public void notLeading() {}
+    public void onNotLeader() {}
 }

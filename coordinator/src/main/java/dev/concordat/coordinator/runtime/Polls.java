@@ -18,5 +18,5 @@ public interface Polls {
     PollResponse poll(PollRequest request, BooleanSupplier isClosed);
 
     /** Returns the number of polls that are open at this node. */
-    int open();
+    int openCount();
 }

@@ -17,13 +17,13 @@ public interface Proposer {
     CompletableFuture<Reply> submit(Command command);
 
     /** Signals that a caller is starting to wait and has nothing else to propose. */
-    default void hurry() {}
+    default void flushIfOnlyCaller() {}
 
     /**
      * Like {@link #submit}, for a command that is not urgent. It may be delayed by up to {@link
-     * GroupCommit#PATIENCE}, so that it does not need an entry of its own.
+     * GroupCommit#LINGER}, so that it does not need an entry of its own.
      */
-    default CompletableFuture<Reply> submitWithOthers(Command command) {
+    default CompletableFuture<Reply> submitBatched(Command command) {
         return submit(command);
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity on whose behalf a request is made.
  *
- * @param principal the name under which the caller owns transactions; {@link Header#NO_NAME} if it has no name of its
+ * @param principal the name under which the caller owns transactions; {@link Header#ANONYMOUS} if it has no name of its
  *     own; null for a caller without identity that is exempt from ownership checks
  * @param operator the name that is recorded when the caller decides another principal's transaction, or null if it may
  *     not do that
@@ -19,5 +19,5 @@ public record Requester(
         @Nullable TraceParent trace) {
 
     /** A requester without identity, which is exempt from ownership checks. */
-    public static final Requester NOBODY = new Requester(null, null, null);
+    public static final Requester UNIDENTIFIED = new Requester(null, null, null);
 }

@@ -8,21 +8,21 @@ import java.time.Duration;
  */
 final class RetryPlan {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
 
-    private final long end;
-    private Duration pause = FIRST_PAUSE;
-    private boolean leftOpen;
+    private final long deadline;
+    private Duration backoff = INITIAL_BACKOFF;
+    private boolean outcomeUnknown;
 
     /**
      * Creates the plan for one call.
      *
      * @param nanos the start of the first attempt, by a monotonic clock
-     * @param patience how long new attempts may be started
+     * @param timeout how long new attempts may be started
      */
-    RetryPlan(long nanos, Duration patience) {
-        this.end = nanos + patience.toNanos();
+    RetryPlan(long nanos, Duration timeout) {
+        this.deadline = nanos + timeout.toNanos();
     }
 
     /**
@@ -32,19 +32,19 @@ final class RetryPlan {
      * @throws RuntimeException the failure to report to the caller, if there will be no further attempt
      */
     Duration afterFailure(RuntimeException failure, long nanos) {
-        leftOpen |= failure instanceof IndeterminateException;
-        if (nanos - end >= 0 || failure instanceof OverloadedException || failure instanceof NoRoomException) {
-            throw leftOpen ? stillOpen(failure) : failure;
+        outcomeUnknown |= failure instanceof IndeterminateException;
+        if (nanos - deadline >= 0 || failure instanceof OverloadedException || failure instanceof InsufficientSpaceException) {
+            throw outcomeUnknown ? asIndeterminate(failure) : failure;
         }
-        Duration current = pause;
-        Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+        Duration current = backoff;
+        Duration doubled = backoff.multipliedBy(2);
+        backoff = doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
         return current;
     }
 
-    private static IndeterminateException stillOpen(RuntimeException failure) {
-        return failure instanceof IndeterminateException open
-                ? open
+    private static IndeterminateException asIndeterminate(RuntimeException failure) {
+        return failure instanceof IndeterminateException indeterminate
+                ? indeterminate
                 : new IndeterminateException("an earlier attempt was left open", failure);
     }
 }

@@ -51,7 +51,7 @@ public record TransactionQuery(
         LogTime createdUntil =
                 olderThan == null ? new LogTime(Long.MAX_VALUE) : new LogTime(now.toEpochMilli()).minus(olderThan);
         // Fetch one more than the page size, to find out whether another page follows.
-        List<GlobalTransaction> found = new ArrayList<>(newestWhole(state, createdUntil));
+        List<GlobalTransaction> found = new ArrayList<>(newestUnsummarized(state, createdUntil));
         found.addAll(state.table()
                 .newestSummaries(
                         after,
@@ -63,19 +63,19 @@ public record TransactionQuery(
         return new Page(items, found.size() > limit ? items.getLast().id() : null);
     }
 
-    private List<GlobalTransaction> newestWhole(CoordinatorState state, LogTime createdUntil) {
+    private List<GlobalTransaction> newestUnsummarized(CoordinatorState state, LogTime createdUntil) {
         TreePMap<TransactionId, GlobalTransaction> all = state.table().byId();
-        TreePMap<TransactionId, GlobalTransaction> rest = after == null ? all : all.headMap(after, false);
-        return rest.descendingMap().values().stream()
-                .filter(known -> known.id().createdAtMillis() <= createdUntil.millis())
-                .filter(known -> matches(known.status(), known.header().name(), known.branches()))
+        TreePMap<TransactionId, GlobalTransaction> remaining = after == null ? all : all.headMap(after, false);
+        return remaining.descendingMap().values().stream()
+                .filter(transaction -> transaction.id().createdAtMillis() <= createdUntil.millis())
+                .filter(transaction -> matches(transaction.status(), transaction.header().name(), transaction.branches()))
                 .limit(limit + 1L)
                 .toList();
     }
 
-    private boolean matches(Status itsStatus, @Nullable String itsName, Branches branches) {
-        return (status == null || itsStatus == status)
-                && (name == null || name.equals(itsName))
+    private boolean matches(Status actualStatus, @Nullable String actualName, Branches branches) {
+        return (status == null || actualStatus == status)
+                && (name == null || name.equals(actualName))
                 && (participant == null
                         || branches.all().stream()
                                 .anyMatch(branch -> branch.participant().equals(participant)));

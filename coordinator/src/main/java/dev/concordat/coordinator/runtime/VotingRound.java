@@ -14,8 +14,8 @@ public interface VotingRound {
      * Requests the vote of every branch, from all participants in parallel. Retries until all branches have voted, one
      * has refused, one is unreachable, or the timeout expires. Blocks, works on any node, and is thread-safe.
      *
-     * @param within the timeout of the whole round
+     * @param timeout the timeout of the whole round
      * @param trace the trace that the round belongs to, or null
      */
-    RoundResult ask(TransactionId id, List<Branch> branches, Duration within, @Nullable TraceParent trace);
+    RoundResult requestVotes(TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace);
 }

@@ -15,7 +15,7 @@ public final class AccessRules {
 
     private final byte @Nullable [] token;
     private final byte @Nullable [] operatorToken;
-    private final List<Bearers> named;
+    private final List<TokenAuthenticator> authenticators;
     private final @Nullable CertificateRules certificates;
 
     /**
@@ -23,61 +23,61 @@ public final class AccessRules {
      *
      * @param token the token shared by non-operators, or null
      * @param operatorToken the token shared by operators, or null
-     * @param named the sources in which the tokens of named principals are looked up, in order
+     * @param authenticators the sources in which the tokens of named principals are looked up, in order
      * @param certificates null if client certificates are not requested
      */
     public AccessRules(
             @Nullable String token,
             @Nullable String operatorToken,
-            List<Bearers> named,
+            List<TokenAuthenticator> authenticators,
             @Nullable CertificateRules certificates) {
         this.token = bytes(token);
         this.operatorToken = bytes(operatorToken);
-        this.named = List.copyOf(named);
+        this.authenticators = List.copyOf(authenticators);
         this.certificates = certificates;
     }
 
     /** Whether every caller needs a token or a certificate. */
-    public boolean asksWhoItIs() {
+    public boolean requiresAuthentication() {
         return token != null || hasPrincipals();
     }
 
     /** Whether callers can have names, and so have transactions that other callers must not see or decide. */
     public boolean hasPrincipals() {
-        return !named.isEmpty() || certificates != null;
+        return !authenticators.isEmpty() || certificates != null;
     }
 
     /**
      * Returns the caller, or null if the request must be rejected.
      *
-     * @throws UnprovenException if the token cannot be verified now
+     * @throws TokenUnverifiableException if the token cannot be verified now
      */
-    public @Nullable Caller callerOf(Credentials credentials) {
-        String shown = credentials.token();
+    public @Nullable Caller authenticate(Credentials credentials) {
+        String presented = credentials.token();
         String address = credentials.address();
-        if (matches(operatorToken, shown)) {
+        if (matches(operatorToken, presented)) {
             return Caller.unnamedOperator("operator", address);
         }
-        if (!asksWhoItIs()) {
+        if (!requiresAuthentication()) {
             return operatorToken == null
                     ? Caller.unnamedOperator("anyone", address)
                     : Caller.unnamed("anyone", address);
         }
-        if (matches(token, shown)) {
+        if (matches(token, presented)) {
             return Caller.unnamed("caller", address);
         }
-        Caller named = named(shown);
-        return named == null && certificates != null && credentials.certificate() != null
+        Caller caller = authenticateToken(presented);
+        return caller == null && certificates != null && credentials.certificate() != null
                 ? certificates.callerOf(credentials.certificate())
-                : named;
+                : caller;
     }
 
-    private @Nullable Caller named(@Nullable String shown) {
-        if (shown == null) {
+    private @Nullable Caller authenticateToken(@Nullable String presented) {
+        if (presented == null) {
             return null;
         }
-        for (Bearers bearers : named) {
-            Caller caller = bearers.callerOf(shown);
+        for (TokenAuthenticator authenticator : authenticators) {
+            Caller caller = authenticator.authenticate(presented);
             if (caller != null) {
                 return caller;
             }
@@ -86,10 +86,10 @@ public final class AccessRules {
     }
 
     /** Compares in constant time. */
-    private static boolean matches(byte @Nullable [] expected, @Nullable String shown) {
+    private static boolean matches(byte @Nullable [] expected, @Nullable String presented) {
         return expected != null
-                && shown != null
-                && MessageDigest.isEqual(expected, shown.getBytes(StandardCharsets.UTF_8));
+                && presented != null
+                && MessageDigest.isEqual(expected, presented.getBytes(StandardCharsets.UTF_8));
     }
 
     private static byte @Nullable [] bytes(@Nullable String text) {

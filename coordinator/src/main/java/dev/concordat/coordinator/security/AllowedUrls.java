@@ -32,20 +32,20 @@ public final class AllowedUrls {
     private static final int MAX_PORT = 65_535;
 
     /** The size of the cache of allowed URLs, which avoids parsing the same few for every commit. */
-    private static final int MOST_KNOWN = 1_000;
+    private static final int MAX_CACHED = 1_000;
 
     /** No userinfo, query, fragment, percent sign, backslash, semicolon or control character can match. */
-    private static final Pattern FORM = Pattern.compile("(?<scheme>https?)://"
+    private static final Pattern URL_PATTERN = Pattern.compile("(?<scheme>https?)://"
             + "(?<host>[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?|\\[[0-9a-f:]+])"
             + "(?::(?<port>[1-9][0-9]{0,4}))?"
             + "(?<path>(?:/[A-Za-z0-9._~!$&'()*+,=:@-]+)*/?)");
 
     /** An entry whose host is {@code *.suffix} or a CIDR range. Without a scheme it allows both. */
-    private static final Pattern WIDE = Pattern.compile("(?:(?<scheme>https?)://)?"
+    private static final Pattern WILDCARD_PATTERN = Pattern.compile("(?:(?<scheme>https?)://)?"
             + "(?:\\*\\.(?<suffix>[a-z0-9.-]+)|(?<range>(?:[0-9.]+|\\[[0-9a-f:]+]|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)/[0-9]{1,3}))"
             + "(?<rest>[:/].*)?");
 
-    private static final Pattern DOTS = Pattern.compile("/\\.{1,2}/");
+    private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.{1,2}/");
 
     private static final Pattern LABELS =
             Pattern.compile("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
@@ -58,7 +58,7 @@ public final class AllowedUrls {
             Set.of(InetAddress.ofLiteral("fd00:ec2::254"), InetAddress.ofLiteral("100.100.100.200"));
 
     private final List<Entry> entries;
-    private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private final Set<String> allowedCache = ConcurrentHashMap.newKeySet();
 
     private AllowedUrls(List<Entry> entries) {
         this.entries = List.copyOf(entries);
@@ -81,7 +81,7 @@ public final class AllowedUrls {
 
     /** Returns why the URL may not be called, worded for the caller, or null if it is allowed. */
     public @Nullable String refusalOf(String url) {
-        if (known.contains(url)) {
+        if (allowedCache.contains(url)) {
             return null;
         }
         Address address;
@@ -93,10 +93,10 @@ public final class AllowedUrls {
         if (entries.stream().noneMatch(entry -> entry.covers(address))) {
             return "it matches no entry of concordat.participants.allowed-urls";
         }
-        if (known.size() >= MOST_KNOWN) {
-            known.clear();
+        if (allowedCache.size() >= MAX_CACHED) {
+            allowedCache.clear();
         }
-        known.add(url);
+        allowedCache.add(url);
         return null;
     }
 
@@ -146,9 +146,9 @@ public final class AllowedUrls {
 
     private static Stream<Entry> entries(String text) {
         try {
-            Matcher wide = WIDE.matcher(text);
-            if (wide.matches()) {
-                return wide(wide).stream();
+            Matcher wildcard = WILDCARD_PATTERN.matcher(text);
+            if (wildcard.matches()) {
+                return wildcardEntries(wildcard).stream();
             }
             Address address = parse(text);
             InetAddress literal = literal(address.host());
@@ -165,16 +165,16 @@ public final class AllowedUrls {
         }
     }
 
-    private static List<Entry> wide(Matcher form) {
-        String suffix = form.group("suffix");
+    private static List<Entry> wildcardEntries(Matcher matcher) {
+        String suffix = matcher.group("suffix");
         if (suffix != null && literal(suffix) != null) {
             throw new IllegalArgumentException("its suffix is an address");
         }
         Predicate<String> hosts =
-                suffix == null ? within(AddressRange.parse(form.group("range"))) : host -> host.endsWith("." + suffix);
+                suffix == null ? inRange(AddressRange.parse(matcher.group("range"))) : host -> host.endsWith("." + suffix);
         String rest = "://" + Objects.requireNonNullElse(suffix, "range")
-                + Objects.requireNonNullElse(form.group("rest"), "");
-        return (form.group("scheme") == null ? Stream.of("http", "https") : Stream.of(form.group("scheme")))
+                + Objects.requireNonNullElse(matcher.group("rest"), "");
+        return (matcher.group("scheme") == null ? Stream.of("http", "https") : Stream.of(matcher.group("scheme")))
                 .map(scheme -> new Entry(parse(scheme + rest), hosts))
                 .toList();
     }
@@ -183,7 +183,7 @@ public final class AllowedUrls {
      * A range matches only addresses, never names. It excludes special addresses, so that a wide range does not open this
      * machine or a metadata service; only a range of loopback addresses allows those.
      */
-    private static Predicate<String> within(AddressRange range) {
+    private static Predicate<String> inRange(AddressRange range) {
         boolean loopback = range.first().isLoopbackAddress();
         if (!loopback && range.bits() >= Byte.SIZE && isSpecial(range.first())) {
             throw new IllegalArgumentException("it is a range of special addresses, which must be allowed one by one");
@@ -198,22 +198,22 @@ public final class AllowedUrls {
         if (text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("it is longer than " + MAX_LENGTH + " characters");
         }
-        Matcher form = FORM.matcher(text);
-        if (!form.matches()) {
+        Matcher matcher = URL_PATTERN.matcher(text);
+        if (!matcher.matches()) {
             throw new IllegalArgumentException("it is not of the form http[s]://host[:port][/path] in lower case,"
                     + " without userinfo, query, fragment, escapes or empty path segments");
         }
-        String path = form.group("path");
-        if (DOTS.matcher("/" + path + "/").find()) {
+        String path = matcher.group("path");
+        if (DOT_SEGMENT.matcher("/" + path + "/").find()) {
             throw new IllegalArgumentException("its path has a segment of dots");
         }
-        String port = form.group("port");
+        String port = matcher.group("port");
         if (port != null && Integer.parseInt(port) > MAX_PORT) {
             throw new IllegalArgumentException("there is no port " + port);
         }
         return new Address(
-                form.group("scheme"),
-                checkedHost(form.group("host")),
+                matcher.group("scheme"),
+                checkedHost(matcher.group("host")),
                 port == null ? -1 : Integer.parseInt(port),
                 path);
     }
@@ -255,7 +255,7 @@ public final class AllowedUrls {
     private record Entry(Address base, Predicate<String> hosts) {
 
         boolean covers(Address url) {
-            return hosts.test(url.host()) && base.coversApartFromHost(url);
+            return hosts.test(url.host()) && base.coversIgnoringHost(url);
         }
     }
 
@@ -266,7 +266,7 @@ public final class AllowedUrls {
      */
     private record Address(String scheme, String host, int port, String path) {
 
-        boolean coversApartFromHost(Address other) {
+        boolean coversIgnoringHost(Address other) {
             return scheme.equals(other.scheme)
                     && (port == -1 || port == other.effectivePort())
                     && withSlash(other.path).startsWith(withSlash(path));

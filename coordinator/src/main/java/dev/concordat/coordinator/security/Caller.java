@@ -25,13 +25,13 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
     public static Caller named(String principal, Set<Role> roles) {
         Set<Role> usable = EnumSet.noneOf(Role.class);
         usable.addAll(roles);
-        if (!isNameOfParticipant(principal)) {
+        if (!isParticipantName(principal)) {
             usable.remove(Role.PARTICIPANT);
         }
         return new Caller(principal, principal, usable);
     }
 
-    static boolean isNameOfParticipant(String text) {
+    static boolean isParticipantName(String text) {
         try {
             return new ParticipantName(text).value().equals(text);
         } catch (IllegalArgumentException malformed) {
@@ -51,18 +51,18 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
     /** Whether the caller may read a transaction of the given owner, which is null for an unowned one. */
     public boolean mayRead(@Nullable String owner) {
-        return owner == null || owner.equals(principal) || hasAny(Role.VIEWER);
+        return owner == null || owner.equals(principal) || hasAnyRole(Role.VIEWER);
     }
 
     /** Whether the caller has one of the roles or is an operator. */
-    public boolean hasAny(Role... allowed) {
+    public boolean hasAnyRole(Role... allowed) {
         return isOperator() || Arrays.stream(allowed).anyMatch(roles::contains);
     }
 
     /**
      * Whether the caller may act as this participant: it is that participant, an unnamed participant, or an operator.
      */
-    public boolean speaksFor(String participant) {
+    public boolean mayActAs(String participant) {
         return isOperator()
                 || (roles.contains(Role.PARTICIPANT) && (principal == null || principal.equals(participant)));
     }

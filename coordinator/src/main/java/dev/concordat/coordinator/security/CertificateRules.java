@@ -30,16 +30,16 @@ public final class CertificateRules {
      * @throws IllegalArgumentException if a name is not a valid common name; the message includes it
      */
     public CertificateRules(List<String> operators, List<String> viewers) {
-        this.operators = names(operators);
-        this.viewers = names(viewers);
+        this.operators = validateNames(operators);
+        this.viewers = validateNames(viewers);
     }
 
-    private static Set<String> names(List<String> given) {
-        given.stream().filter(name -> !NAME.matcher(name).matches()).findFirst().ifPresent(name -> {
+    private static Set<String> validateNames(List<String> names) {
+        names.stream().filter(name -> !NAME.matcher(name).matches()).findFirst().ifPresent(name -> {
             throw new IllegalArgumentException("'" + name.replaceAll("\\p{Cntrl}", "?")
                     + "' is no common name of at most" + " 63 letters, digits and . _ @ -");
         });
-        return new TreeSet<>(given);
+        return new TreeSet<>(names);
     }
 
     /** Returns the common name, or null unless the subject has exactly one and it is valid. */
@@ -49,8 +49,8 @@ public final class CertificateRules {
             List<Rdn> names = parts.stream()
                     .filter(part -> part.getType().equalsIgnoreCase("CN"))
                     .toList();
-            boolean isClear = names.size() == 1 && parts.stream().allMatch(part -> part.size() == 1);
-            return isClear
+            boolean isUnambiguous = names.size() == 1 && parts.stream().allMatch(part -> part.size() == 1);
+            return isUnambiguous
                             && names.getFirst().getValue() instanceof String name
                             && NAME.matcher(name).matches()
                     ? name

@@ -16,7 +16,7 @@ public final class RateLimit {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private final long interval;
-    private final ConcurrentHashMap<String, Long> due = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, Long> nextAllowedAt = new ConcurrentHashMap<>();
 
     /**
      * Creates the limit.
@@ -35,34 +35,34 @@ public final class RateLimit {
      *
      * @param now a reading of {@link System#nanoTime()}
      */
-    public boolean admits(Caller caller, long now) {
+    public boolean tryAcquire(Caller caller, long now) {
         if (interval == 0) {
             return true;
         }
-        if (due.size() >= MAX_CALLERS && !due.containsKey(caller.name())) {
-            forgetIdle(now);
-            if (due.size() >= MAX_CALLERS) {
+        if (nextAllowedAt.size() >= MAX_CALLERS && !nextAllowedAt.containsKey(caller.name())) {
+            evictIdle(now);
+            if (nextAllowedAt.size() >= MAX_CALLERS) {
                 return false;
             }
         }
         boolean[] admitted = new boolean[1];
-        due.compute(caller.name(), (name, before) -> {
-            long next = before == null || before - now < 0 ? now : before;
+        nextAllowedAt.compute(caller.name(), (name, previous) -> {
+            long next = previous == null || previous - now < 0 ? now : previous;
             admitted[0] = next - now <= SECOND - interval;
-            return admitted[0] ? next + interval : before;
+            return admitted[0] ? next + interval : previous;
         });
         return admitted[0];
     }
 
-    private void forgetIdle(long now) {
-        for (Iterator<Long> all = due.values().iterator(); all.hasNext(); ) {
-            if (all.next() - now < 0) {
-                all.remove();
+    private void evictIdle(long now) {
+        for (Iterator<Long> iterator = nextAllowedAt.values().iterator(); iterator.hasNext(); ) {
+            if (iterator.next() - now < 0) {
+                iterator.remove();
             }
         }
     }
 
     int callers() {
-        return due.size();
+        return nextAllowedAt.size();
     }
 }

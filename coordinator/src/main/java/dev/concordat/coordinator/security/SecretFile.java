@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.security;
 
 import dev.concordat.protocol.internal.ReloadingFile;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ public final class SecretFile implements Supplier<String> {
     }
 
     private static String parse(String content) {
-        String text = TypedText.trim(content);
+        String text = UserInput.trim(content);
         if (!TOKEN.matcher(text).matches()) {
             throw new IllegalArgumentException("it does not hold one word of at least 8 ASCII characters");
         }

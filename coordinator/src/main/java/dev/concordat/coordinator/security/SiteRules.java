@@ -47,25 +47,25 @@ public final class SiteRules {
      *
      * @param host null if the header is absent, as it never is from a browser
      * @param fetchSite the header {@code Sec-Fetch-Site}
-     * @param changes false for a read-only request that any site may link to, such as a page
+     * @param sameOriginOnly false for a read-only request that any site may link to, such as a page
      */
     public Optional<Refusal> refusal(
-            @Nullable String host, @Nullable String origin, @Nullable String fetchSite, boolean changes) {
-        if (host != null && !anyHost && !isOwn(host)) {
+            @Nullable String host, @Nullable String origin, @Nullable String fetchSite, boolean sameOriginOnly) {
+        if (host != null && !anyHost && !isOwnHost(host)) {
             return Optional.of(Refusal.FOREIGN_HOST);
         }
-        boolean foreign = (origin != null && !isOrigin(origin, host))
+        boolean foreign = (origin != null && !isSameOrigin(origin, host))
                 || (fetchSite != null && !OWN_SITE.contains(fetchSite.toLowerCase(Locale.ROOT)));
-        return changes && foreign ? Optional.of(Refusal.FOREIGN_ORIGIN) : Optional.empty();
+        return sameOriginOnly && foreign ? Optional.of(Refusal.FOREIGN_ORIGIN) : Optional.empty();
     }
 
-    private boolean isOwn(String host) {
+    private boolean isOwnHost(String host) {
         String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
         return LOOPBACK.matcher(name).matches() || ownHosts.contains(name);
     }
 
     /** Whether the origin matches the requested host, as it does for this node's own pages. */
-    private static boolean isOrigin(String origin, @Nullable String host) {
+    private static boolean isSameOrigin(String origin, @Nullable String host) {
         try {
             String authority = URI.create(origin).getRawAuthority();
             return authority != null && authority.equalsIgnoreCase(host);

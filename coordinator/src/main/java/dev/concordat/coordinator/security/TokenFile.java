@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * per second, so an added or removed token takes effect within that time. While the file is unusable, its
  * previous content stays in force. Thread-safe.
  */
-public final class TokenFile implements Bearers {
+public final class TokenFile implements TokenAuthenticator {
 
     static final int MAX_BYTES = 512 * 1024;
 
@@ -47,7 +47,7 @@ public final class TokenFile implements Bearers {
     }
 
     @Override
-    public @Nullable Caller callerOf(String token) {
-        return tokens.get().callerOf(token);
+    public @Nullable Caller authenticate(String token) {
+        return tokens.get().authenticate(token);
     }
 }

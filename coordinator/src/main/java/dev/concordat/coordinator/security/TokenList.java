@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.security;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Maps tokens to principals. Each line has a principal, its comma-separated roles, and a token. A principal may have
  * several tokens, with the same or different roles. Only digests are stored. Immutable.
  */
-final class TokenList implements Bearers {
+final class TokenList implements TokenAuthenticator {
 
-    static final int SHORTEST_TOKEN = 16;
+    static final int MIN_TOKEN_LENGTH = 16;
     static final int MAX_TOKENS = 1_000;
 
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/-]{0,199}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]*");
 
@@ -41,8 +41,8 @@ final class TokenList implements Bearers {
             this.caller = caller;
         }
 
-        boolean isFor(byte[] shown) {
-            return MessageDigest.isEqual(digest, shown);
+        boolean matches(byte[] presented) {
+            return MessageDigest.isEqual(digest, presented);
         }
     }
 
@@ -56,7 +56,7 @@ final class TokenList implements Bearers {
         List<Entry> entries = new ArrayList<>();
         String[] lines = text.split("\\R", -1);
         for (int i = 0; i < lines.length; i++) {
-            String line = TypedText.trim(lines[i]);
+            String line = UserInput.trim(lines[i]);
             if (!line.isEmpty() && !line.startsWith("#")) {
                 add(entries, line, "line " + (i + 1));
             }
@@ -70,51 +70,51 @@ final class TokenList implements Bearers {
         return new TokenList(entries);
     }
 
-    private static void add(List<Entry> entries, String line, String where) {
-        String[] words = BLANKS.split(line, -1);
+    private static void add(List<Entry> entries, String line, String location) {
+        String[] words = WHITESPACE.split(line, -1);
         if (words.length != 3) {
-            throw new IllegalArgumentException(where + " does not have three words: principal, roles, token");
+            throw new IllegalArgumentException(location + " does not have three words: principal, roles, token");
         }
-        Set<Role> roles = roles(words[1], where);
+        Set<Role> roles = roles(words[1], location);
         check(
                 PRINCIPAL.matcher(words[0]).matches(),
-                where
+                location
                         + " does not begin with a name: up to 200 letters, digits and ._@:/-, the first one a letter or digit");
         check(
-                !roles.contains(Role.PARTICIPANT) || Caller.isNameOfParticipant(words[0]),
-                where + " has an invalid participant name: use 1 to 63 lower-case letters, digits and hyphens");
+                !roles.contains(Role.PARTICIPANT) || Caller.isParticipantName(words[0]),
+                location + " has an invalid participant name: use 1 to 63 lower-case letters, digits and hyphens");
         check(
-                words[2].length() >= SHORTEST_TOKEN,
-                where + " has a token of less than " + SHORTEST_TOKEN + " characters");
-        check(TOKEN.matcher(words[2]).matches(), where + " has a token with characters beyond ASCII");
+                words[2].length() >= MIN_TOKEN_LENGTH,
+                location + " has a token of less than " + MIN_TOKEN_LENGTH + " characters");
+        check(TOKEN.matcher(words[2]).matches(), location + " has a token with characters beyond ASCII");
         byte[] digest = digest(words[2].getBytes(StandardCharsets.UTF_8));
-        check(entries.stream().noneMatch(entry -> entry.isFor(digest)), where + " has a token that is already listed");
+        check(entries.stream().noneMatch(entry -> entry.matches(digest)), location + " has a token that is already listed");
         entries.add(new Entry(digest, Caller.named(words[0], roles)));
     }
 
-    private static Set<Role> roles(String names, String where) {
+    private static Set<Role> roles(String names, String location) {
         Set<Role> roles = EnumSet.noneOf(Role.class);
         for (String name : names.split(",", -1)) {
             roles.add(Role.of(name.toLowerCase(Locale.ROOT))
-                    .orElseThrow(() -> new IllegalArgumentException(where + " has a role that is none of client,"
+                    .orElseThrow(() -> new IllegalArgumentException(location + " has a role that is none of client,"
                             + " participant, operator and viewer (with commas and no blanks between several)")));
         }
         return roles;
     }
 
-    private static void check(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalArgumentException(otherwise);
+    private static void check(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 
     /** Always compares all entries, so that the timing reveals nothing about any token. */
     @Override
-    public @Nullable Caller callerOf(String token) {
-        byte[] shown = digest(token.getBytes(StandardCharsets.UTF_8));
+    public @Nullable Caller authenticate(String token) {
+        byte[] presented = digest(token.getBytes(StandardCharsets.UTF_8));
         Caller found = null;
         for (Entry entry : entries) {
-            if (entry.isFor(shown)) {
+            if (entry.matches(presented)) {
                 found = entry.caller;
             }
         }

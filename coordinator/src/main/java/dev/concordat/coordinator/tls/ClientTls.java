@@ -19,17 +19,17 @@ public final class ClientTls extends JSSEImplementation {
         return new JSSEUtil(certificate) {
             @Override
             public TrustManager[] getTrustManagers() throws Exception {
-                TrustManager[] all = super.getTrustManagers();
-                return all == null
+                TrustManager[] managers = super.getTrustManagers();
+                return managers == null
                         ? new TrustManager[0]
-                        : Arrays.stream(all).map(ClientTls::told).toArray(TrustManager[]::new);
+                        : Arrays.stream(managers).map(ClientTls::withLogging).toArray(TrustManager[]::new);
             }
         };
     }
 
-    private static TrustManager told(TrustManager trust) {
-        return trust instanceof X509ExtendedTrustManager authority
-                ? new LoggingTrustManager(authority, null, "a client")
+    private static TrustManager withLogging(TrustManager trust) {
+        return trust instanceof X509ExtendedTrustManager delegate
+                ? new LoggingTrustManager(delegate, null, "a client")
                 : trust;
     }
 }

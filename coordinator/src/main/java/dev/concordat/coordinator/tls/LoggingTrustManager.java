@@ -25,37 +25,37 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     /** The type code of a DNS name among the subject alternative names. */
     private static final Integer DNS_NAME = 2;
 
-    private final X509ExtendedTrustManager authority;
+    private final X509ExtendedTrustManager delegate;
     private final @Nullable String name;
-    private final String whose;
-    private final Seldom seldom = new Seldom(System::nanoTime);
+    private final String peerKind;
+    private final LogRateLimiter logLimiter = new LogRateLimiter(System::nanoTime);
 
     /**
      * Creates the trust manager.
      *
      * @param name the DNS name that every certificate must have, if the CA also signs others; null to accept any
-     * @param whose the kind of peer, for log messages
+     * @param peerKind the kind of peer, for log messages
      */
-    LoggingTrustManager(X509ExtendedTrustManager authority, @Nullable String name, String whose) {
-        this.authority = authority;
+    LoggingTrustManager(X509ExtendedTrustManager delegate, @Nullable String name, String peerKind) {
+        this.delegate = delegate;
         this.name = name;
-        this.whose = whose;
+        this.peerKind = peerKind;
     }
 
-    private interface Judgement {
-        void judge() throws CertificateException;
+    private interface TrustCheck {
+        void verify() throws CertificateException;
     }
 
     /** Checks that other members with the same trust store would accept this node's certificate. */
-    void requireAccepted(OwnCertificate own) throws BundleFault {
-        X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
+    void requireAccepted(NodeCertificate certificate) throws InvalidBundleException {
+        X509Certificate[] chain = certificate.chain().toArray(X509Certificate[]::new);
         try {
-            authority.checkClientTrusted(chain, own.key().getAlgorithm());
-            authority.checkServerTrusted(chain, "UNKNOWN");
+            delegate.checkClientTrusted(chain, certificate.key().getAlgorithm());
+            delegate.checkServerTrusted(chain, "UNKNOWN");
             requireName(chain[0]);
         } catch (CertificateException refused) {
-            throw new BundleFault(
-                    "other members would refuse the certificate " + own.subject() + ": " + reason(refused),
+            throw new InvalidBundleException(
+                    "other members would refuse the certificate " + certificate.subject() + ": " + reason(refused),
                     "Use a certificate that the CA in the trust store of the same bundle issued to a member,"
                             + " for both server and client authentication");
         }
@@ -68,28 +68,28 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     }
 
     private static List<String> names(X509Certificate certificate) throws CertificateException {
-        @Nullable Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-        return all == null
+        @Nullable Collection<List<?>> alternativeNames = certificate.getSubjectAlternativeNames();
+        return alternativeNames == null
                 ? List.of()
-                : all.stream()
+                : alternativeNames.stream()
                         .filter(entry -> DNS_NAME.equals(entry.get(0)))
                         .map(entry -> String.valueOf(entry.get(1)))
                         .toList();
     }
 
-    private void require(X509Certificate[] chain, Judgement byAuthority) throws CertificateException {
+    private void require(X509Certificate[] chain, TrustCheck trustCheck) throws CertificateException {
         try {
-            byAuthority.judge();
+            trustCheck.verify();
             requireName(chain[0]);
         } catch (CertificateException refused) {
             String subject = chain[0].getSubjectX500Principal().getName();
             String reason = reason(refused);
-            if (seldom.allows(subject + reason)) {
+            if (logLimiter.tryAcquire(subject + reason)) {
                 LOGGER.atWarn()
                         .addKeyValue("subject", subject)
                         .addKeyValue("issuer", chain[0].getIssuerX500Principal().getName())
                         .addKeyValue("reason", reason)
-                        .addKeyValue("wants-to-be", whose)
+                        .addKeyValue("wants-to-be", peerKind)
                         .log("Rejected a certificate");
             }
             throw refused;
@@ -113,36 +113,36 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        require(chain, () -> authority.checkClientTrusted(chain, type));
+        require(chain, () -> delegate.checkClientTrusted(chain, type));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        require(chain, () -> authority.checkServerTrusted(chain, type));
+        require(chain, () -> delegate.checkServerTrusted(chain, type));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        require(chain, () -> authority.checkClientTrusted(chain, type, socket));
+        require(chain, () -> delegate.checkClientTrusted(chain, type, socket));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        require(chain, () -> authority.checkServerTrusted(chain, type, socket));
+        require(chain, () -> delegate.checkServerTrusted(chain, type, socket));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        require(chain, () -> authority.checkClientTrusted(chain, type, engine));
+        require(chain, () -> delegate.checkClientTrusted(chain, type, engine));
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        require(chain, () -> authority.checkServerTrusted(chain, type, engine));
+        require(chain, () -> delegate.checkServerTrusted(chain, type, engine));
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authority.getAcceptedIssuers();
+        return delegate.getAcceptedIssuers();
     }
 }

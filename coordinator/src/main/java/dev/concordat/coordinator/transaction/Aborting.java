@@ -36,11 +36,11 @@ public record Aborting(Header header, AbortReason reason, LogTime decidedAt, Bra
     }
 
     @Override
-    public Decided with(Branches changed, Timeline extended, LogTime now) {
+    public Decided with(Branches changed, Timeline newTimeline, LogTime now) {
         if (changed.anyOpen()) {
-            return new Aborting(header, reason, decidedAt, changed, extended);
+            return new Aborting(header, reason, decidedAt, changed, newTimeline);
         }
         return new Aborted(
-                header, reason, decidedAt, now, changed, extended.plus(now, TransactionEvent.Kind.COMPLETED, null));
+                header, reason, decidedAt, now, changed, newTimeline.plus(now, TransactionEvent.Kind.COMPLETED, null));
     }
 }

@@ -37,23 +37,23 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
 
     /** Returns a copy with the added branches and votes, each recorded in the timeline. */
     Active with(Branches merged, LogTime now) {
-        Timeline extended = timeline;
+        Timeline newTimeline = timeline;
         for (Branch branch : merged.all()) {
             Branch before = branches.find(branch.id());
             if (before == null) {
-                extended = extended.plus(
+                newTimeline = newTimeline.plus(
                         now, TransactionEvent.Kind.BRANCH_ENLISTED, branch.id().value());
             } else if (!before.equals(branch)) {
-                extended = extended.plus(
+                newTimeline = newTimeline.plus(
                         now, TransactionEvent.Kind.BRANCH_VOTED, branch.id().value());
             }
         }
-        return new Active(header, merged, extended);
+        return new Active(header, merged, newTimeline);
     }
 
     /** Returns a copy that records the trace of the deciding request, if there is one. */
-    Active decidedIn(@Nullable TraceParent trace) {
-        return trace == null ? this : new Active(header.decidedIn(trace), branches, timeline);
+    Active withTrace(@Nullable TraceParent trace) {
+        return trace == null ? this : new Active(header.withTrace(trace), branches, timeline);
     }
 
     Decided abort(AbortReason reason, @Nullable String text, Branches merged, LogTime now) {

@@ -63,18 +63,18 @@ public record Branch(
         return spec.vote();
     }
 
-    /** Returns this branch merged with {@code named}, or null if the two contradict each other. */
+    /** Returns this branch merged with {@code other}, or null if the two contradict each other. */
     @Nullable
-    Branch merge(BranchSpec named) {
-        boolean isAtTheSamePlace =
-                Objects.equals(callback(), named.callback()) && Objects.equals(instance(), named.instance());
-        if (!participant().equals(named.participant()) || !isAtTheSamePlace) {
+    Branch merge(BranchSpec other) {
+        boolean sameEndpoint =
+                Objects.equals(callback(), other.callback()) && Objects.equals(instance(), other.instance());
+        if (!participant().equals(other.participant()) || !sameEndpoint) {
             return null;
         }
-        if (named.vote() == null || named.vote() == vote()) {
+        if (other.vote() == null || other.vote() == vote()) {
             return this;
         }
-        return vote() == null ? enlisted(named) : null;
+        return vote() == null ? enlisted(other) : null;
     }
 
     /**
@@ -83,8 +83,8 @@ public record Branch(
      * voted, and no instance can commit an unprepared one.
      */
     @Nullable
-    String holder(Decision decided) {
-        return decided == Decision.ABORT && vote() == null ? instance() : null;
+    String holder(Decision decision) {
+        return decision == Decision.ABORT && vote() == null ? instance() : null;
     }
 
     /** Whether a decision, once there is one, still has to be delivered to this branch. */
@@ -97,8 +97,8 @@ public record Branch(
         return awaitsDelivery() || state == BranchState.HAZARD;
     }
 
-    Branch acknowledged(BranchState reached, LogTime at) {
-        return new Branch(spec, reached, delivery.acknowledged(at), null);
+    Branch acknowledged(BranchState finalState, LogTime at) {
+        return new Branch(spec, finalState, delivery.acknowledged(at), null);
     }
 
     Branch hazard(@Nullable String detail) {
@@ -114,7 +114,7 @@ public record Branch(
         return new Branch(spec, state, new DeliveryRecord(delivery.attempts(), null, null, null), resolution);
     }
 
-    Branch askedAgain() {
+    Branch resetForRetry() {
         return new Branch(spec, BranchState.PREPARED, delivery.dueNow(), null);
     }
 
@@ -122,7 +122,7 @@ public record Branch(
         return new Branch(spec, state, delivery.dueNow(), resolution);
     }
 
-    Branch resolved(Resolution by) {
-        return new Branch(spec, BranchState.RESOLVED, delivery.dueNow(), by);
+    Branch resolved(Resolution newResolution) {
+        return new Branch(spec, BranchState.RESOLVED, delivery.dueNow(), newResolution);
     }
 }

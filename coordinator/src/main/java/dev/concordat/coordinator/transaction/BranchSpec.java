@@ -33,12 +33,12 @@ public record BranchSpec(
         this(branch, participant, callback, vote, null);
     }
 
-    public BranchSpec withVote(Vote given) {
-        return new BranchSpec(branch, participant, callback, given, instance);
+    public BranchSpec withVote(Vote newVote) {
+        return new BranchSpec(branch, participant, callback, newVote, instance);
     }
 
     /** Returns the first id that the list uses for two different branches, or null. */
-    static @Nullable BranchId contradiction(List<BranchSpec> specs) {
+    static @Nullable BranchId findConflict(List<BranchSpec> specs) {
         TreeMap<BranchId, BranchSpec> seen = new TreeMap<>();
         for (BranchSpec spec : specs) {
             BranchSpec earlier = seen.putIfAbsent(spec.branch(), spec);

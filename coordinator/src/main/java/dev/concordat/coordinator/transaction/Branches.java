@@ -20,9 +20,9 @@ public record Branches(List<Branch> all) {
 
     public Branches {
         all = List.copyOf(all);
-        TreeSet<BranchId> names = new TreeSet<>();
+        TreeSet<BranchId> ids = new TreeSet<>();
         for (Branch branch : all) {
-            if (!names.add(branch.id())) {
+            if (!ids.add(branch.id())) {
                 throw new IllegalArgumentException("I9: the name of a branch is unique in its transaction");
             }
         }
@@ -37,20 +37,20 @@ public record Branches(List<Branch> all) {
         return null;
     }
 
-    /** Merges these branches with {@code named}, or returns the id on which the two lists conflict. */
-    Merge merge(List<BranchSpec> named) {
+    /** Merges these branches with {@code specs}, or returns the id on which the two lists conflict. */
+    Merge merge(List<BranchSpec> specs) {
         List<Branch> merged = new ArrayList<>(all);
-        for (BranchSpec spec : named) {
-            int at = indexOf(merged, spec.branch());
-            if (at < 0) {
+        for (BranchSpec spec : specs) {
+            int index = indexOf(merged, spec.branch());
+            if (index < 0) {
                 merged.add(Branch.enlisted(spec));
                 continue;
             }
-            Branch both = merged.get(at).merge(spec);
-            if (both == null) {
+            Branch combined = merged.get(index).merge(spec);
+            if (combined == null) {
                 return new Merge.Conflict(spec.branch());
             }
-            merged.set(at, both);
+            merged.set(index, combined);
         }
         return new Merge.Merged(new Branches(merged));
     }
@@ -74,7 +74,7 @@ public record Branches(List<Branch> all) {
         return new Branches(changed);
     }
 
-    boolean any(Predicate<Branch> condition) {
+    boolean anyMatch(Predicate<Branch> condition) {
         for (Branch branch : all) {
             if (condition.test(branch)) {
                 return true;
@@ -83,7 +83,7 @@ public record Branches(List<Branch> all) {
         return false;
     }
 
-    List<Branch> where(Predicate<Branch> condition) {
+    List<Branch> filter(Predicate<Branch> condition) {
         List<Branch> found = new ArrayList<>();
         for (Branch branch : all) {
             if (condition.test(branch)) {
@@ -94,27 +94,27 @@ public record Branches(List<Branch> all) {
     }
 
     /** Returns the branches without a vote. */
-    List<Branch> silent() {
-        return where(branch -> branch.vote() == null);
+    List<Branch> unvoted() {
+        return filter(branch -> branch.vote() == null);
     }
 
     /** Whether any branch has refused, and so can never commit. */
     boolean anyRefused() {
-        return any(branch -> branch.vote() == Vote.REFUSED);
+        return anyMatch(branch -> branch.vote() == Vote.REFUSED);
     }
 
     /** Whether all branches have voted and none has refused. */
-    boolean allInFavour() {
-        return silent().isEmpty() && !anyRefused();
+    boolean allVotedToCommit() {
+        return unvoted().isEmpty() && !anyRefused();
     }
 
     /** Whether any branch keeps the transaction from completing. */
     boolean anyOpen() {
-        return any(Branch::isOpen);
+        return anyMatch(Branch::isOpen);
     }
 
     boolean anyResolved() {
-        return any(branch -> branch.state() == BranchState.RESOLVED);
+        return anyMatch(branch -> branch.state() == BranchState.RESOLVED);
     }
 
     /** Outcome of {@link #merge}. */

@@ -16,13 +16,13 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     public static final int FIRST_LEVEL = 1;
 
     /** The level from which every node can read summaries in a snapshot. */
-    static final int SUMMARIES = 3;
+    static final int SUMMARIES_LEVEL = 3;
 
     /**
      * The level from which tokens follow log time, an abort is retained while it holds locks, a holder passes waiters by
      * {@link LockBlockers} alone, and a transaction without an owner belongs to its decider.
      */
-    static final int REVISED_LOCKS = 7;
+    static final int REVISED_LOCKS_LEVEL = 7;
 
     /** Maximum number of nodes, far above the size of a real cluster. */
     static final int MAX_NODES = 256;
@@ -49,10 +49,10 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     }
 
     boolean hasRevisedLocks() {
-        return level >= REVISED_LOCKS;
+        return level >= REVISED_LOCKS_LEVEL;
     }
 
-    boolean hasRoomFor(String node) {
+    boolean hasCapacityFor(String node) {
         return nodes.containsKey(node) || nodes.size() < MAX_NODES;
     }
 
@@ -64,20 +64,20 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
         return new ClusterNodes(level, nodes.minus(node));
     }
 
-    ClusterNodes withoutAny() {
+    ClusterNodes withoutNodes() {
         return new ClusterNodes(level, TreePMap.empty());
     }
 
-    ClusterNodes raisedTo(int higher) {
-        return new ClusterNodes(higher, nodes);
+    ClusterNodes raisedTo(int newLevel) {
+        return new ClusterNodes(newLevel, nodes);
     }
 
     /** Returns the highest level that all given nodes are known to support, but at least the active level. */
-    public int levelOfAll(List<String> members) {
+    public int commonLevel(List<String> members) {
         int common = Integer.MAX_VALUE;
         for (String member : members) {
-            ClusterNode known = nodes.get(member);
-            common = Math.min(common, known == null ? level : known.level());
+            ClusterNode existing = nodes.get(member);
+            common = Math.min(common, existing == null ? level : existing.level());
         }
         return members.isEmpty() ? level : Math.max(level, common);
     }

@@ -26,7 +26,7 @@ public sealed interface Command {
      * Begins a transaction with a deadline in log time.
      *
      * @param owner the calling principal, which then owns the transaction. Here and in the commands below, null means
-     *     the coordinator itself and {@link Header#NO_NAME} an anonymous caller
+     *     the coordinator itself and {@link Header#ANONYMOUS} an anonymous caller
      */
     record Begin(
             TransactionId id,

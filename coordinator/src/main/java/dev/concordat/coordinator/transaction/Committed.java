@@ -7,7 +7,7 @@ public record Committed(Header header, LogTime decidedAt, LogTime completedAt, B
         implements Finished {
 
     public Committed {
-        if (!branches.allInFavour()) {
+        if (!branches.allVotedToCommit()) {
             throw new IllegalArgumentException("I3: a commit needs a vote of every branch, and no refusal (R3)");
         }
         if (branches.anyOpen()) {

@@ -10,7 +10,7 @@ public record Committing(Header header, LogTime decidedAt, Branches branches, Ti
         implements Undelivered {
 
     public Committing {
-        if (!branches.allInFavour()) {
+        if (!branches.allVotedToCommit()) {
             throw new IllegalArgumentException("I3: a commit needs a vote of every branch, and no refusal (R3)");
         }
         if (!branches.anyOpen()) {
@@ -37,7 +37,7 @@ public record Committing(Header header, LogTime decidedAt, Branches branches, Ti
     }
 
     /** Returns the transaction as it will be once every branch's acknowledgement is in the log. */
-    public Decided carriedOut(LogTime now) {
+    public Decided withAllAcknowledged(LogTime now) {
         return with(
                 branches.map(branch -> branch.isOpen() ? branch.acknowledged(BranchState.COMMITTED, now) : branch),
                 timeline,
@@ -45,11 +45,11 @@ public record Committing(Header header, LogTime decidedAt, Branches branches, Ti
     }
 
     @Override
-    public Decided with(Branches changed, Timeline extended, LogTime now) {
+    public Decided with(Branches changed, Timeline newTimeline, LogTime now) {
         if (changed.anyOpen()) {
-            return new Committing(header, decidedAt, changed, extended);
+            return new Committing(header, decidedAt, changed, newTimeline);
         }
         return new Committed(
-                header, decidedAt, now, changed, extended.plus(now, TransactionEvent.Kind.COMPLETED, null));
+                header, decidedAt, now, changed, newTimeline.plus(now, TransactionEvent.Kind.COMPLETED, null));
     }
 }

@@ -61,7 +61,7 @@ public record CoordinatorState(
             Iterable<Instance> instances,
             Map<ParticipantName, Outage> outages) {
         TransactionTable table =
-                TransactionTable.of(Summaries.of(summaries), lostUntil).filled(transactions);
+                TransactionTable.of(Summaries.of(summaries), lostUntil).withTransactions(transactions);
         InstanceDirectory directory = InstanceDirectory.EMPTY;
         for (Instance instance : instances) {
             directory = directory.with(instance);
@@ -82,7 +82,7 @@ public record CoordinatorState(
     public CoordinatorState restoredFromBackup(LogTime lostUntil) {
         LogTime lost = LogTime.max(table.lostUntil(), lostUntil);
         TransactionTable decided = table.decidedOnly(lost);
-        return withTable(decided).withNodes(nodes.withoutAny()).withRestoredLocks(locks.restored(decided));
+        return withTable(decided).withNodes(nodes.withoutNodes()).withRestoredLocks(locks.restored(decided));
     }
 
     /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
@@ -111,9 +111,9 @@ public record CoordinatorState(
      * @param participant the branch's participant, or null if unknown, which matches any participant
      */
     public Outcome outcomeOf(TransactionId id, BranchId branch, @Nullable ParticipantName participant) {
-        GlobalTransaction known = table.find(id);
-        if (known != null) {
-            return InquiryRules.outcomeOf(known, branch, participant);
+        GlobalTransaction existing = table.find(id);
+        if (existing != null) {
+            return InquiryRules.outcomeOf(existing, branch, participant);
         }
         return isForgotten(id) ? Outcome.ABORT : Outcome.PENDING;
     }
@@ -121,11 +121,11 @@ public record CoordinatorState(
     /** Returns the active transactions whose deadline has passed at {@code time}, the most overdue first. */
     public List<TransactionId> expiredAt(LogTime time, int limit) {
         List<TransactionId> expired = new ArrayList<>();
-        for (Due due : table.deadlines()) {
-            if (expired.size() == limit || time.isBefore(due.at())) {
+        for (DueEntry dueEntry : table.deadlines()) {
+            if (expired.size() == limit || time.isBefore(dueEntry.at())) {
                 break;
             }
-            expired.add(due.id());
+            expired.add(dueEntry.id());
         }
         return expired;
     }
@@ -154,18 +154,18 @@ public record CoordinatorState(
         return count;
     }
 
-    /** Returns this state with log time advanced to {@code stamp}. Log time never moves back. */
-    CoordinatorState at(LogTime stamp) {
-        return with(policy, LogTime.max(now, stamp));
+    /** Returns this state with log time advanced to {@code timestamp}. Log time never moves back. */
+    CoordinatorState advancedTo(LogTime timestamp) {
+        return with(policy, LogTime.max(now, timestamp));
     }
 
-    CoordinatorState withPolicy(Policy adopted) {
-        return with(adopted, now);
+    CoordinatorState withPolicy(Policy newPolicy) {
+        return with(newPolicy, now);
     }
 
-    private CoordinatorState with(Policy adopted, LogTime reached) {
-        LogTime horizonThen = LogTime.max(horizon, reached.minus(adopted.maxLifetime()));
-        return new CoordinatorState(adopted, reached, horizonThen, table, directory, nodes, locks);
+    private CoordinatorState with(Policy newPolicy, LogTime newTime) {
+        LogTime newHorizon = LogTime.max(horizon, newTime.minus(newPolicy.maxLifetime()));
+        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks);
     }
 
     CoordinatorState withDirectory(InstanceDirectory changed) {
@@ -210,7 +210,7 @@ public record CoordinatorState(
     }
 
     /** Rejects a command that needs a known transaction. */
-    Transition unknown(TransactionId id) {
+    Transition rejectedAsUnknown(TransactionId id) {
         Rejection refusal = refusalOfUnknown(id);
         return rejected(refusal == null ? new Rejection.TransactionUnknown(id) : refusal);
     }
@@ -219,8 +219,8 @@ public record CoordinatorState(
         return new Transition(this, new Reply.Rejected(rejection), List.of());
     }
 
-    Transition noted() {
-        return new Transition(this, new Reply.Noted(), List.of());
+    Transition withoutResult() {
+        return new Transition(this, new Reply.NoResult(), List.of());
     }
 
     Transition unchanged(GlobalTransaction transaction) {

@@ -18,32 +18,32 @@ final class DecisionRules {
     private DecisionRules() {}
 
     static Transition commit(CoordinatorState state, Command.DecideCommit command) {
-        return OperatorRules.noting(command.operator(), "commit", null, decide(state, command));
+        return OperatorRules.withOperatorAudit(command.operator(), "commit", null, decide(state, command));
     }
 
     private static Transition decide(CoordinatorState state, Command.DecideCommit command) {
-        BranchId contradiction = BranchSpec.contradiction(command.branches());
-        if (contradiction != null) {
-            return state.rejected(new Rejection.BranchConflict(command.id(), contradiction));
+        BranchId conflict = BranchSpec.findConflict(command.branches());
+        if (conflict != null) {
+            return state.rejected(new Rejection.BranchConflict(command.id(), conflict));
         }
-        GlobalTransaction known = state.find(command.id());
-        if (GlobalTransaction.isOfAnother(known, command.owner())) {
+        GlobalTransaction existing = state.find(command.id());
+        if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
         }
-        return switch (known) {
+        return switch (existing) {
             case null -> commitUnknown(state, command);
             case Active active ->
                 commitActive(
-                        state, claimed(state, active, command.owner()).decidedIn(command.trace()), command.branches());
-            case Committing committing -> commitAgain(state, committing, command.branches());
-            case Committed committed -> commitAgain(state, committed, command.branches());
+                        state, withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()), command.branches());
+            case Committing committing -> repeatCommit(state, committing, command.branches());
+            case Committed committed -> repeatCommit(state, committed, command.branches());
             case Aborting aborting -> state.unchanged(aborting);
             case Aborted aborted -> state.unchanged(aborted);
         };
     }
 
     /** A transaction that a called service began has no owner until it is decided (S25). */
-    private static Active claimed(CoordinatorState state, Active active, @Nullable String decider) {
+    private static Active withOwnerIfAbsent(CoordinatorState state, Active active, @Nullable String decider) {
         Header header = active.header();
         return header.owner() == null && state.nodes().hasRevisedLocks()
                 ? new Active(
@@ -61,27 +61,27 @@ final class DecisionRules {
         if (command.branches().isEmpty()) {
             return state.rejected(new Rejection.TransactionUnknown(command.id()));
         }
-        return merging(state, command.id(), Branches.NONE, command.branches(), merged -> {
-            if (!merged.silent().isEmpty()) {
-                return state.rejected(new Rejection.VotesMissing(command.id(), merged.silent()));
+        return withMergedBranches(state, command.id(), Branches.NONE, command.branches(), merged -> {
+            if (!merged.unvoted().isEmpty()) {
+                return state.rejected(new Rejection.VotesMissing(command.id(), merged.unvoted()));
             }
-            Header header = Header.carried(command.id(), command.owner()).decidedIn(command.trace());
-            return decided(state, Committing.decide(header, merged, Timeline.EMPTY, state.now()));
+            Header header = Header.withoutBegin(command.id(), command.owner()).withTrace(command.trace());
+            return storeDecision(state, Committing.decide(header, merged, Timeline.EMPTY, state.now()));
         });
     }
 
-    private static Transition commitActive(CoordinatorState state, Active active, List<BranchSpec> named) {
+    private static Transition commitActive(CoordinatorState state, Active active, List<BranchSpec> specs) {
         if (active.isExpired(state.now())) {
-            return expire(state, active, told(active, named));
+            return expire(state, active, branchesToAbort(active, specs));
         }
-        return merging(state, active.id(), active.branches(), named, merged -> {
+        return withMergedBranches(state, active.id(), active.branches(), specs, merged -> {
             if (merged.anyRefused()) {
-                return decided(state, active.abort(AbortReason.VOTE_REFUSED, null, merged, state.now()));
+                return storeDecision(state, active.abort(AbortReason.VOTE_REFUSED, null, merged, state.now()));
             }
-            if (!merged.silent().isEmpty()) {
-                return state.rejected(new Rejection.VotesMissing(active.id(), merged.silent()));
+            if (!merged.unvoted().isEmpty()) {
+                return state.rejected(new Rejection.VotesMissing(active.id(), merged.unvoted()));
             }
-            return decided(state, active.commit(merged, state.now()));
+            return storeDecision(state, active.commit(merged, state.now()));
         });
     }
 
@@ -89,54 +89,54 @@ final class DecisionRules {
      * Returns the branches to abort after a late commit: the enlisted ones, plus those that the commit listed unless
      * they conflict or exceed the limit.
      */
-    private static Branches told(Active active, List<BranchSpec> named) {
-        return switch (active.branches().merge(named)) {
+    private static Branches branchesToAbort(Active active, List<BranchSpec> specs) {
+        return switch (active.branches().merge(specs)) {
             case Branches.Merge.Conflict conflict -> active.branches();
             case Branches.Merge.Merged merged ->
                 merged.branches().all().size() > Limits.MAX_BRANCHES ? active.branches() : merged.branches();
         };
     }
 
-    private static Transition commitAgain(CoordinatorState state, Decided decided, List<BranchSpec> named) {
-        return switch (decided.branches().merge(named)) {
+    private static Transition repeatCommit(CoordinatorState state, Decided decided, List<BranchSpec> specs) {
+        return switch (decided.branches().merge(specs)) {
             case Branches.Merge.Conflict conflict ->
                 state.rejected(new Rejection.BranchConflict(decided.id(), conflict.branch()));
             case Branches.Merge.Merged merged -> {
-                int decidedUpon = decided.branches().all().size();
-                yield merged.branches().all().size() == decidedUpon
+                int decidedCount = decided.branches().all().size();
+                yield merged.branches().all().size() == decidedCount
                         ? state.unchanged(decided)
                         : state.rejected(new Rejection.BranchConflict(
                                 decided.id(),
-                                merged.branches().all().get(decidedUpon).id()));
+                                merged.branches().all().get(decidedCount).id()));
             }
         };
     }
 
     static Transition abort(CoordinatorState state, Command.DecideAbort command) {
-        return OperatorRules.noting(command.operator(), "abort", command.text(), decide(state, command));
+        return OperatorRules.withOperatorAudit(command.operator(), "abort", command.text(), decide(state, command));
     }
 
     private static Transition decide(CoordinatorState state, Command.DecideAbort command) {
-        BranchId contradiction = BranchSpec.contradiction(command.branches());
-        if (contradiction != null) {
-            return state.rejected(new Rejection.BranchConflict(command.id(), contradiction));
+        BranchId conflict = BranchSpec.findConflict(command.branches());
+        if (conflict != null) {
+            return state.rejected(new Rejection.BranchConflict(command.id(), conflict));
         }
-        GlobalTransaction known = state.find(command.id());
-        if (GlobalTransaction.isOfAnother(known, command.owner())) {
+        GlobalTransaction existing = state.find(command.id());
+        if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
         }
-        return switch (known) {
+        return switch (existing) {
             case null -> abortUnknown(state, command);
             case Active active ->
-                merging(
+                withMergedBranches(
                         state,
                         active.id(),
                         active.branches(),
                         command.branches(),
-                        merged -> decided(
+                        merged -> storeDecision(
                                 state,
-                                claimed(state, active, command.owner())
-                                        .decidedIn(command.trace())
+                                withOwnerIfAbsent(state, active, command.owner())
+                                        .withTrace(command.trace())
                                         .abort(command.reason(), command.text(), merged, state.now())));
             case Committing committing -> state.rejected(new Rejection.AlreadyCommitted(committing));
             case Committed committed -> state.rejected(new Rejection.AlreadyCommitted(committed));
@@ -150,9 +150,9 @@ final class DecisionRules {
         if (refusal != null) {
             return state.rejected(refusal);
         }
-        return merging(state, command.id(), Branches.NONE, command.branches(), merged -> {
-            Header header = Header.carried(command.id(), command.owner()).decidedIn(command.trace());
-            return decided(
+        return withMergedBranches(state, command.id(), Branches.NONE, command.branches(), merged -> {
+            Header header = Header.withoutBegin(command.id(), command.owner()).withTrace(command.trace());
+            return storeDecision(
                     state,
                     Aborting.decide(header, command.reason(), command.text(), merged, Timeline.EMPTY, state.now()));
         });
@@ -161,31 +161,31 @@ final class DecisionRules {
     static Transition expire(CoordinatorState state, Command.AbortIfExpired command) {
         return state.find(command.id()) instanceof Active active && active.isExpired(state.now())
                 ? expire(state, active, active.branches())
-                : state.noted();
+                : state.withoutResult();
     }
 
-    private static Transition expire(CoordinatorState state, Active active, Branches told) {
-        return decided(state, active.abort(AbortReason.DEADLINE_PASSED, null, told, state.now()));
+    private static Transition expire(CoordinatorState state, Active active, Branches branches) {
+        return storeDecision(state, active.abort(AbortReason.DEADLINE_PASSED, null, branches, state.now()));
     }
 
-    private static Transition merging(
+    private static Transition withMergedBranches(
             CoordinatorState state,
             TransactionId id,
-            Branches known,
-            List<BranchSpec> named,
-            Function<Branches, Transition> proceed) {
-        return switch (known.merge(named)) {
+            Branches existing,
+            List<BranchSpec> specs,
+            Function<Branches, Transition> onMerged) {
+        return switch (existing.merge(specs)) {
             case Branches.Merge.Conflict conflict ->
                 state.rejected(new Rejection.BranchConflict(id, conflict.branch()));
             case Branches.Merge.Merged merged ->
                 merged.branches().all().size() > Limits.MAX_BRANCHES
                         ? state.rejected(new Rejection.TooManyBranches(id))
-                        : proceed.apply(merged.branches());
+                        : onMerged.apply(merged.branches());
         };
     }
 
     /** Stores the decision, which must not be delivered before this point (R1). */
-    static Transition decided(CoordinatorState state, Decided transaction) {
+    static Transition storeDecision(CoordinatorState state, Decided transaction) {
         List<Effect> effects = new ArrayList<>();
         switch (transaction) {
             case Undelivered undelivered ->

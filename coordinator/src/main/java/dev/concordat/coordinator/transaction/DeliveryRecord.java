@@ -22,32 +22,32 @@ public record DeliveryRecord(
     static final DeliveryRecord NONE = new DeliveryRecord(0, null, null, null);
 
     DeliveryRecord acknowledged(LogTime at) {
-        return new DeliveryRecord(counted(), null, null, at);
+        return new DeliveryRecord(incrementedAttempts(), null, null, at);
     }
 
     DeliveryRecord failed(String error, LogTime next) {
-        return new DeliveryRecord(counted(), cut(error), next, null);
+        return new DeliveryRecord(incrementedAttempts(), truncate(error), next, null);
     }
 
     DeliveryRecord hazard(@Nullable String detail) {
         return new DeliveryRecord(
-                counted(), cut(detail == null ? "the participant reports a hazard" : detail), null, null);
+                incrementedAttempts(), truncate(detail == null ? "the participant reports a hazard" : detail), null, null);
     }
 
     DeliveryRecord dueNow() {
         return new DeliveryRecord(attempts, lastError, null, acknowledgedAt);
     }
 
-    private int counted() {
+    private int incrementedAttempts() {
         return attempts == Integer.MAX_VALUE ? attempts : attempts + 1;
     }
 
-    static String cut(String text) {
+    static String truncate(String text) {
         if (text.length() <= MAX_ERROR_LENGTH) {
             return text;
         }
         // Half a surrogate pair would not survive a snapshot, so a restored replica would differ.
-        boolean halved = Character.isHighSurrogate(text.charAt(MAX_ERROR_LENGTH - 1));
-        return text.substring(0, halved ? MAX_ERROR_LENGTH - 1 : MAX_ERROR_LENGTH);
+        boolean splitsSurrogatePair = Character.isHighSurrogate(text.charAt(MAX_ERROR_LENGTH - 1));
+        return text.substring(0, splitsSurrogatePair ? MAX_ERROR_LENGTH - 1 : MAX_ERROR_LENGTH);
     }
 }

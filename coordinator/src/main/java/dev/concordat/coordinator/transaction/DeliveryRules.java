@@ -12,12 +12,12 @@ final class DeliveryRules {
 
     static Transition acknowledge(CoordinatorState state, Command.Acknowledge command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
-            BranchState reached =
+            BranchState finalState =
                     undelivered.decision() == Decision.COMMIT ? BranchState.COMMITTED : BranchState.ABORTED;
-            return change(
+            return updateBranch(
                     state,
                     undelivered,
-                    branch.acknowledged(reached, state.now()),
+                    branch.acknowledged(finalState, state.now()),
                     undelivered
                             .timeline()
                             .plus(
@@ -28,12 +28,12 @@ final class DeliveryRules {
     }
 
     /** Only a commit can have a hazard. A participant can always enforce an abort by recording it. */
-    static Transition hazard(CoordinatorState state, Command.ReportHazard command) {
+    static Transition recordHazard(CoordinatorState state, Command.ReportHazard command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
             if (undelivered.decision() == Decision.ABORT || branch.state() == BranchState.HAZARD) {
                 return state.unchanged(undelivered);
             }
-            return change(
+            return updateBranch(
                     state,
                     undelivered,
                     branch.hazard(command.detail()),
@@ -46,13 +46,13 @@ final class DeliveryRules {
         });
     }
 
-    static Transition failure(CoordinatorState state, Command.ReportFailure command) {
+    static Transition recordFailure(CoordinatorState state, Command.ReportFailure command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
             if (!branch.awaitsDelivery()) {
                 return state.unchanged(undelivered);
             }
             Branch failed = branch.failed(command.error(), command.nextAttemptAt());
-            return change(state, undelivered, failed, undelivered.timeline());
+            return updateBranch(state, undelivered, failed, undelivered.timeline());
         });
     }
 
@@ -63,7 +63,7 @@ final class DeliveryRules {
             BranchId id,
             BiFunction<Undelivered, Branch, Transition> step) {
         return switch (state.find(command.id())) {
-            case null -> state.unknown(command.id());
+            case null -> state.rejectedAsUnknown(command.id());
             case Active active -> state.rejected(new Rejection.BranchUnknown(active.id(), id));
             case Finished finished -> state.unchanged(finished);
             case Undelivered undelivered -> {
@@ -76,7 +76,7 @@ final class DeliveryRules {
         };
     }
 
-    static Transition change(CoordinatorState state, Undelivered before, Branch changed, Timeline timeline) {
+    static Transition updateBranch(CoordinatorState state, Undelivered before, Branch changed, Timeline timeline) {
         Decided after = before.with(before.branches().replace(changed), timeline, state.now());
         List<Effect> effects = after instanceof Finished finished ? List.of(new Effect.Completed(finished)) : List.of();
         return state.stored(after, effects);

@@ -22,13 +22,13 @@ public sealed interface Effect {
     record Forgotten(TransactionId transaction) implements Effect {}
 
     /** A participant has become unreachable for the leader. */
-    record OutOfReach(ParticipantName participant, Outage outage) implements Effect {}
+    record ParticipantUnreachable(ParticipantName participant, Outage outage) implements Effect {}
 
     /** A participant is reachable again, which ends its outage. */
-    record BackInReach(ParticipantName participant, Outage outage) implements Effect {}
+    record ParticipantReachable(ParticipantName participant, Outage outage) implements Effect {}
 
     /** An operator performed an action at this log time. For listeners that record such actions. */
-    record OperatorActed(LogTime at, Command.OfOperator order) implements Effect {}
+    record OperatorActed(LogTime at, Command.OfOperator command) implements Effect {}
 
     /** An instance started, came back or changed its address: deliver to its participant immediately. */
     record InstanceUp(ParticipantName participant) implements Effect {}

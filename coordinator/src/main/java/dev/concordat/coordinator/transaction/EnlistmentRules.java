@@ -9,15 +9,15 @@ final class EnlistmentRules {
     private EnlistmentRules() {}
 
     static Transition begin(CoordinatorState state, Command.Begin command) {
-        GlobalTransaction known = state.find(command.id());
-        if (GlobalTransaction.isOfAnother(known, command.owner())) {
+        GlobalTransaction existing = state.find(command.id());
+        if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
         }
-        if (known instanceof Decided decided) {
+        if (existing instanceof Decided decided) {
             return state.rejected(new Rejection.AlreadyDecided(decided));
         }
-        if (known != null) {
-            return state.unchanged(known);
+        if (existing != null) {
+            return state.unchanged(existing);
         }
         Rejection refusal = state.refusalOfUnknown(command.id());
         if (refusal != null) {
@@ -30,12 +30,12 @@ final class EnlistmentRules {
     }
 
     static Transition enlist(CoordinatorState state, Command.Enlist command) {
-        GlobalTransaction known = state.find(command.id());
-        if (GlobalTransaction.isOfAnother(known, command.owner())) {
+        GlobalTransaction existing = state.find(command.id());
+        if (GlobalTransaction.isOwnedByOther(existing, command.owner())) {
             return state.rejected(new Rejection.NotOwner(command.id()));
         }
-        return switch (known) {
-            case null -> state.unknown(command.id());
+        return switch (existing) {
+            case null -> state.rejectedAsUnknown(command.id());
             case Decided decided -> state.rejected(new Rejection.AlreadyDecided(decided));
             case Active active -> enlist(state, active, command.branch());
         };

@@ -25,8 +25,8 @@ public sealed interface GlobalTransaction permits Active, Decided {
         return header().id();
     }
 
-    /** Whether the transaction is known and belongs to a principal other than {@code asking}. */
-    static boolean isOfAnother(@Nullable GlobalTransaction known, @Nullable String asking) {
-        return known != null && !known.header().isOpenTo(asking);
+    /** Whether the transaction is known and belongs to a principal other than {@code principal}. */
+    static boolean isOwnedByOther(@Nullable GlobalTransaction transaction, @Nullable String principal) {
+        return transaction != null && !transaction.header().isModifiableBy(principal);
     }
 }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantRound {
 
-    private enum Turn {
+    private enum Eligibility {
         BLOCKED,
         /** No earlier request waits for any of its free locks. */
         FIRST,
         /** Its holder blocks the earlier requests, so waiting behind them would be a deadlock. */
-        PASSES
+        OVERTAKES
     }
 
     private final NavigableSet<LockWaiter> candidates = new TreeSet<>();
@@ -40,12 +40,12 @@ final class GrantRound {
     /** Grants a new request unless it has to wait, and otherwise returns null. */
     @Nullable
     CoordinatorState tryGrant(LockWaiter request) {
-        Turn turn = turnOf(request);
-        if (turn == Turn.BLOCKED) {
+        Eligibility eligibility = eligibilityOf(request);
+        if (eligibility == Eligibility.BLOCKED) {
             return null;
         }
         grant(request);
-        return turn == Turn.FIRST ? state : grantWaiters(List.of(), List.of());
+        return eligibility == Eligibility.FIRST ? state : grantWaiters(List.of(), List.of());
     }
 
     /**
@@ -56,11 +56,11 @@ final class GrantRound {
     CoordinatorState grantWaiters(Collection<LockName> released, Collection<LockName> advanced) {
         Set<LockWaiter> firstOfReleased = addFirstWaiters(released);
         Set<LockWaiter> firstOfAdvanced = addFirstWaiters(advanced);
-        startOverAtLevelSix();
+        restartIfLevel6();
         while (!candidates.isEmpty()) {
             LockWaiter next = candidates.removeFirst();
-            Turn turn = turnOf(next);
-            if (turn != Turn.BLOCKED) {
+            Eligibility eligibility = eligibilityOf(next);
+            if (eligibility != Eligibility.BLOCKED) {
                 grant(next);
                 addRequestsAfter(next, List.of(next.holder()));
             } else if (firstOfReleased.contains(next)) {
@@ -68,10 +68,10 @@ final class GrantRound {
                 firstOfReleased.clear();
                 addRequestsAfter(next, state.locks().waitingBlockers());
             } else if (firstOfAdvanced.contains(next)) {
-                addRequestsAfter(next, blockers.listFurther(state.locks(), next));
+                addRequestsAfter(next, blockers.listNewBlockers(state.locks(), next));
             }
-            if (turn == Turn.PASSES) {
-                startOverAtLevelSix();
+            if (eligibility == Eligibility.OVERTAKES) {
+                restartIfLevel6();
             }
         }
         return state;
@@ -79,17 +79,17 @@ final class GrantRound {
 
     /** Makes the first waiter of each free lock a candidate, and returns those that have others behind them. */
     private Set<LockWaiter> addFirstWaiters(Collection<LockName> names) {
-        Set<LockWaiter> followed = new TreeSet<>();
+        Set<LockWaiter> withSuccessors = new TreeSet<>();
         for (LockName name : names) {
             LockWaiter first = state.locks().queue().first(name);
             if (first != null && state.locks().find(name) == null) {
                 candidates.add(first);
                 if (state.locks().waitersFor(name).size() > 1) {
-                    followed.add(first);
+                    withSuccessors.add(first);
                 }
             }
         }
-        return followed;
+        return withSuccessors;
     }
 
     private void addRequestsAfter(LockWaiter current, List<LockHolder> holders) {
@@ -100,8 +100,8 @@ final class GrantRound {
         }
     }
 
-    /** Under {@link Level6Passing}, any change can unblock any request of a holder, even an earlier one. */
-    private void startOverAtLevelSix() {
+    /** Under {@link Level6Overtaking}, any change can unblock any request of a holder, even an earlier one. */
+    private void restartIfLevel6() {
         if (!state.nodes().hasRevisedLocks()) {
             blockers = new LockBlockers();
             considered.clear();
@@ -112,7 +112,7 @@ final class GrantRound {
         }
     }
 
-    private Turn turnOf(LockWaiter request) {
+    private Eligibility eligibilityOf(LockWaiter request) {
         LockTable locks = state.locks();
         List<LockName> free = new ArrayList<>();
         for (LockName name : request.names()) {
@@ -120,19 +120,19 @@ final class GrantRound {
             if (lock == null) {
                 free.add(name);
             } else if (!lock.holder().equals(request.holder())) {
-                return Turn.BLOCKED;
+                return Eligibility.BLOCKED;
             }
         }
         List<LockWaiter> earlier = free.stream()
                 .flatMap(name -> Stream.ofNullable(locks.reservedFor(name, request)))
                 .toList();
         if (earlier.isEmpty()) {
-            return Turn.FIRST;
+            return Eligibility.FIRST;
         }
-        boolean passes = locks.mayBlockWaiters(request.holder())
+        boolean overtakes = locks.mayBlockWaiters(request.holder())
                 && earlier.stream().allMatch(first -> blockers.blocks(locks, request.holder(), first))
-                && (state.nodes().hasRevisedLocks() || Level6Passing.allows(locks, request));
-        return passes ? Turn.PASSES : Turn.BLOCKED;
+                && (state.nodes().hasRevisedLocks() || Level6Overtaking.allows(locks, request));
+        return overtakes ? Eligibility.OVERTAKES : Eligibility.BLOCKED;
     }
 
     /** The ttl starts now, so that a long wait never yields a lock that has already expired. */
@@ -145,12 +145,12 @@ final class GrantRound {
         LockCounters counters =
                 ttl == null ? locks.counters() : locks.counters().withTtl(ttl);
         for (LockName name : waiter.names()) {
-            Lock own = locks.find(name);
-            if (own == null) {
+            Lock existing = locks.find(name);
+            if (existing == null) {
                 counters = counters.next(tokenTime);
                 locks = locks.with(new Lock(name, waiter.holder(), counters.lastToken(), state.now(), expiresAt));
             } else if (expiresAt != null) {
-                locks = locks.with(own.renewedUntil(expiresAt));
+                locks = locks.with(existing.renewedUntil(expiresAt));
             }
         }
         state = state.withLocks(locks.with(counters));

@@ -23,10 +23,10 @@ public record Header(
      * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
      * caller owns no transactions and cannot decide those of other principals.
      */
-    public static final String NO_NAME = "";
+    public static final String ANONYMOUS = "";
 
     public Header {
-        owner = NO_NAME.equals(owner) ? null : owner;
+        owner = ANONYMOUS.equals(owner) ? null : owner;
     }
 
     /** Creates the header of an undecided transaction. */
@@ -34,16 +34,16 @@ public record Header(
         this(id, name, deadline, owner, null);
     }
 
-    static Header carried(TransactionId id, @Nullable String owner) {
+    static Header withoutBegin(TransactionId id, @Nullable String owner) {
         return new Header(id, null, null, owner);
     }
 
-    Header decidedIn(@Nullable TraceParent deciding) {
-        return deciding == null ? this : new Header(id, name, deadline, owner, deciding);
+    Header withTrace(@Nullable TraceParent newTrace) {
+        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace);
     }
 
     /** Whether this principal may change the transaction. Null means the coordinator or an operator. */
-    boolean isOpenTo(@Nullable String asking) {
-        return owner == null || asking == null || owner.equals(asking);
+    boolean isModifiableBy(@Nullable String principal) {
+        return owner == null || principal == null || owner.equals(principal);
     }
 }

@@ -17,11 +17,11 @@ record HeldLocks(
         if (before != null && before.token() != lock.token()) {
             throw new IllegalStateException("I19: a lock has one holder (S26)");
         }
-        HeldLocks rest = without(lock.name());
+        HeldLocks remaining = without(lock.name());
         return new HeldLocks(
-                rest.byName.plus(lock.name(), lock),
-                rest.byHolder.plus(lock.holder(), lock.name()),
-                lock.expiresAt() == null ? rest.byExpiry : rest.byExpiry.plus(lock.expiresAt(), lock.name()));
+                remaining.byName.plus(lock.name(), lock),
+                remaining.byHolder.plus(lock.holder(), lock.name()),
+                lock.expiresAt() == null ? remaining.byExpiry : remaining.byExpiry.plus(lock.expiresAt(), lock.name()));
     }
 
     HeldLocks without(LockName name) {

@@ -15,26 +15,26 @@ final class InquiryRules {
 
     private InquiryRules() {}
 
-    static Transition expired(CoordinatorState state, Command.InquireExpired command) {
-        GlobalTransaction known = state.find(command.id());
-        if (known != null) {
-            return answered(state, outcomeOf(known, command.branch(), null));
+    static Transition inquireExpired(CoordinatorState state, Command.InquireExpired command) {
+        GlobalTransaction existing = state.find(command.id());
+        if (existing != null) {
+            return withOutcome(state, outcomeOf(existing, command.branch(), null));
         }
         return switch (state.refusalOfUnknown(command.id())) {
             case null -> {
                 Decided aborted = Aborting.decide(
-                        Header.carried(command.id(), null),
+                        Header.withoutBegin(command.id(), null),
                         AbortReason.IN_DOUBT_INQUIRY,
                         command.branch().value(),
                         Branches.NONE,
                         Timeline.EMPTY,
                         state.now());
-                Transition stored = DecisionRules.decided(state, aborted);
-                yield new Transition(stored.state(), new Reply.Answered(Outcome.ABORT), stored.effects());
+                Transition stored = DecisionRules.storeDecision(state, aborted);
+                yield new Transition(stored.state(), new Reply.InquiryOutcome(Outcome.ABORT), stored.effects());
             }
-            case Rejection.OutcomeForgotten forgotten -> answered(state, Outcome.ABORT);
+            case Rejection.OutcomeForgotten forgotten -> withOutcome(state, Outcome.ABORT);
             // It may have committed before the restore. The outcome is unknown, so it stays pending (R6).
-            case Rejection.OutcomeLost lost -> answered(state, Outcome.PENDING);
+            case Rejection.OutcomeLost lost -> withOutcome(state, Outcome.PENDING);
             case Rejection rejection -> state.rejected(rejection);
         };
     }
@@ -46,17 +46,17 @@ final class InquiryRules {
                 switch (decided.decision()) {
                     // A branch outside the commit decision can no longer join it. The same holds for another
                     // participant's branch that has the same id as a committed one.
-                    case COMMIT -> isOf(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
+                    case COMMIT -> belongsTo(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
                     case ABORT -> Outcome.ABORT;
                 };
         };
     }
 
-    private static boolean isOf(@Nullable Branch branch, @Nullable ParticipantName participant) {
+    private static boolean belongsTo(@Nullable Branch branch, @Nullable ParticipantName participant) {
         return branch != null && (participant == null || branch.participant().equals(participant));
     }
 
-    private static Transition answered(CoordinatorState state, Outcome outcome) {
-        return new Transition(state, new Reply.Answered(outcome), List.of());
+    private static Transition withOutcome(CoordinatorState state, Outcome outcome) {
+        return new Transition(state, new Reply.InquiryOutcome(outcome), List.of());
     }
 }

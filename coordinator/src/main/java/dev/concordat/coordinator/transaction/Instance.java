@@ -22,7 +22,7 @@ public record Instance(
         List<DatabaseRef> databases) {
 
     /** Scheme of the address of an instance that polls. No callback URL can have it. */
-    public static final String POLLS = "poll:";
+    public static final String POLL_SCHEME = "poll:";
 
     public Instance {
         databases = List.copyOf(databases);
@@ -35,7 +35,7 @@ public record Instance(
 
     /** Returns the address of a channel. It contains the participant, so that equal channel names of two participants differ. */
     public static String address(String participant, String channel) {
-        return POLLS + participant + "/" + channel;
+        return POLL_SCHEME + participant + "/" + channel;
     }
 
     /** Returns where orders for this instance go: to its channel, or else to its callback URL. */
@@ -49,6 +49,6 @@ public record Instance(
 
     /** Whether the instance reported the database with this id. */
     public boolean uses(String database) {
-        return databases.stream().anyMatch(own -> own.id().equals(database));
+        return databases.stream().anyMatch(ref -> ref.id().equals(database));
     }
 }

@@ -25,14 +25,14 @@ public record InstanceDirectory(
     static final InstanceDirectory EMPTY = new InstanceDirectory(TreePMap.empty(), TreePMap.empty());
 
     public @Nullable Instance find(ParticipantName participant, String instance) {
-        TreePMap<String, Instance> known = instances.get(participant);
-        return known == null ? null : known.get(instance);
+        TreePMap<String, Instance> existing = instances.get(participant);
+        return existing == null ? null : existing.get(instance);
     }
 
     /** Returns all instances of the participant, up or down, sorted by name. */
     public List<Instance> of(ParticipantName participant) {
-        TreePMap<String, Instance> known = instances.get(participant);
-        return known == null ? List.of() : List.copyOf(known.values());
+        TreePMap<String, Instance> existing = instances.get(participant);
+        return existing == null ? List.of() : List.copyOf(existing.values());
     }
 
     /** Returns why and since when the participant is unreachable, or null if no outage is known. */
@@ -48,46 +48,46 @@ public record InstanceDirectory(
         return new InstanceDirectory(instances, outages.minus(participant));
     }
 
-    boolean hasRoomFor(ParticipantName participant, String instance) {
-        TreePMap<String, Instance> known = instances.get(participant);
-        if (known == null) {
+    boolean hasCapacityFor(ParticipantName participant, String instance) {
+        TreePMap<String, Instance> existing = instances.get(participant);
+        if (existing == null) {
             return instances.size() < MAX_PARTICIPANTS;
         }
-        return known.containsKey(instance) || known.size() < MAX_INSTANCES;
+        return existing.containsKey(instance) || existing.size() < MAX_INSTANCES;
     }
 
     InstanceDirectory with(Instance instance) {
-        TreePMap<String, Instance> known = instances.get(instance.participant());
-        TreePMap<String, Instance> longer =
-                (known == null ? TreePMap.<String, Instance>empty() : known).plus(instance.instance(), instance);
-        return new InstanceDirectory(instances.plus(instance.participant(), longer), outages);
+        TreePMap<String, Instance> existing = instances.get(instance.participant());
+        TreePMap<String, Instance> updated =
+                (existing == null ? TreePMap.<String, Instance>empty() : existing).plus(instance.instance(), instance);
+        return new InstanceDirectory(instances.plus(instance.participant(), updated), outages);
     }
 
     InstanceDirectory without(ParticipantName participant, String instance) {
-        TreePMap<String, Instance> known = instances.get(participant);
-        if (known == null) {
+        TreePMap<String, Instance> existing = instances.get(participant);
+        if (existing == null) {
             return this;
         }
-        TreePMap<String, Instance> shorter = known.minus(instance);
-        return shorter.isEmpty()
+        TreePMap<String, Instance> updated = existing.minus(instance);
+        return updated.isEmpty()
                 ? new InstanceDirectory(instances.minus(participant), outages.minus(participant))
-                : new InstanceDirectory(instances.plus(participant, shorter), outages);
+                : new InstanceDirectory(instances.plus(participant, updated), outages);
     }
 
     /** Drops every participant's instances that have been down since before the given time. */
-    InstanceDirectory withoutDeadSince(LogTime before) {
+    InstanceDirectory withoutExpiredBefore(LogTime cutoff) {
         InstanceDirectory cleaned = this;
         for (ParticipantName participant : instances.keySet()) {
-            cleaned = cleaned.withoutDeadSince(participant, before);
+            cleaned = cleaned.withoutExpiredBefore(participant, cutoff);
         }
         return cleaned;
     }
 
     /** Drops the participant's instances that have been down since before the given time. */
-    InstanceDirectory withoutDeadSince(ParticipantName participant, LogTime before) {
+    InstanceDirectory withoutExpiredBefore(ParticipantName participant, LogTime cutoff) {
         InstanceDirectory cleaned = this;
         for (Instance instance : of(participant)) {
-            if (instance.expiresAt().isBefore(before)) {
+            if (instance.expiresAt().isBefore(cutoff)) {
                 cleaned = cleaned.without(participant, instance.instance());
             }
         }

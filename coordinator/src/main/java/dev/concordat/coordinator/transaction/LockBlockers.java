@@ -40,28 +40,28 @@ final class LockBlockers {
     }
 
     /** Returns the waiter's blockers that wait themselves, except those that an earlier call returned. */
-    List<LockHolder> listFurther(LockTable table, LockWaiter waiter) {
-        BitSet further = (BitSet) blockersOf(table, waiter).clone();
-        further.andNot(listed);
-        listed.or(further);
-        return further.stream().mapToObj(holders::get).toList();
+    List<LockHolder> listNewBlockers(LockTable table, LockWaiter waiter) {
+        BitSet unlisted = (BitSet) blockersOf(table, waiter).clone();
+        unlisted.andNot(listed);
+        listed.or(unlisted);
+        return unlisted.stream().mapToObj(holders::get).toList();
     }
 
     private BitSet blockersOf(LockTable table, LockWaiter waiter) {
         Map<LockWaiter, Set<LockWaiter>> predecessors = new TreeMap<>();
-        Deque<LockWaiter> open = new ArrayDeque<>(List.of(waiter));
-        while (!open.isEmpty()) {
-            LockWaiter next = open.remove();
+        Deque<LockWaiter> pending = new ArrayDeque<>(List.of(waiter));
+        while (!pending.isEmpty()) {
+            LockWaiter next = pending.remove();
             if (!visited.containsKey(next)) {
                 Set<LockWaiter> ahead = visit(table, next);
                 predecessors.put(next, ahead);
-                open.addAll(ahead);
+                pending.addAll(ahead);
             }
         }
         // In order of arrival, so that the blockers of each predecessor are complete.
         predecessors.forEach(
-                (later, ahead) -> ahead.forEach(earlier -> known(later).or(known(earlier))));
-        return known(waiter);
+                (later, ahead) -> ahead.forEach(earlier -> visitedBlockers(later).or(visitedBlockers(earlier))));
+        return visitedBlockers(waiter);
     }
 
     /** Records the holders of the waiter's locks, and returns the waiters directly ahead of it for its free ones. */
@@ -83,7 +83,7 @@ final class LockBlockers {
         return ahead;
     }
 
-    private BitSet known(LockWaiter waiter) {
+    private BitSet visitedBlockers(LockWaiter waiter) {
         return Objects.requireNonNull(visited.get(waiter));
     }
 

@@ -24,8 +24,8 @@ public record LockCounters(long lastToken, Duration longestTtl, LogTime closedUn
      * that another cluster, or this one before a restore, had reached by that time (R12).
      */
     LockCounters next(LogTime time) {
-        long floor = Math.min(time.millis(), LATEST_MILLIS) << SEQUENCE_BITS;
-        return new LockCounters(Math.max(lastToken, floor) + 1, longestTtl, closedUntil);
+        long minimum = Math.min(time.millis(), LATEST_MILLIS) << SEQUENCE_BITS;
+        return new LockCounters(Math.max(lastToken, minimum) + 1, longestTtl, closedUntil);
     }
 
     LockCounters withTtl(Duration ttl) {

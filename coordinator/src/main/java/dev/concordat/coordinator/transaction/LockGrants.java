@@ -21,24 +21,24 @@ final class LockGrants {
         if (locks.isIdle() || !locks.isDue(state.now())) {
             return state;
         }
-        return end(
+        return releaseAndGrant(
                 state,
                 locks.held().byExpiry().upTo(state.now()),
-                locks.queue().byEnd().upTo(state.now()));
+                locks.queue().byDeadline().upTo(state.now()));
     }
 
     /** Updates the locks of the transactions that a command has decided, finished or forgotten. */
-    static Transition follow(Command command, Transition applied) {
+    static Transition updateLocks(Command command, Transition applied) {
         CoordinatorState state = applied.state();
         if (state.locks().isIdle()) {
             return applied;
         }
         if (command instanceof Command.OfTransaction changed) {
-            state = follow(state, changed.id());
+            state = updateLocks(state, changed.id());
         }
         for (Effect effect : applied.effects()) {
             if (effect instanceof Effect.Forgotten forgotten) {
-                state = follow(state, forgotten.transaction());
+                state = updateLocks(state, forgotten.transaction());
             }
         }
         return new Transition(state, applied.reply(), applied.effects());
@@ -48,7 +48,7 @@ final class LockGrants {
      * A decided transaction stops waiting. It keeps its locks until it is finished, because its databases do not show
      * the outcome before that (R11).
      */
-    static CoordinatorState follow(CoordinatorState state, TransactionId id) {
+    static CoordinatorState updateLocks(CoordinatorState state, TransactionId id) {
         LockHolder holder = new LockHolder.Transaction(id);
         Set<LockName> held = state.locks().held().byHolder().get(holder);
         Set<LockWaiter> waiters = state.locks().queue().byHolder().get(holder);
@@ -56,16 +56,16 @@ final class LockGrants {
             return state;
         }
         return switch (state.find(id)) {
-            case null -> end(state, held, waiters);
-            case Finished finished -> end(state, held, waiters);
-            case Undelivered undelivered -> end(RetentionRules.keepIfHolder(state, id), List.of(), waiters);
+            case null -> releaseAndGrant(state, held, waiters);
+            case Finished finished -> releaseAndGrant(state, held, waiters);
+            case Undelivered undelivered -> releaseAndGrant(RetentionRules.keepIfHolder(state, id), List.of(), waiters);
             case Active active -> state;
         };
     }
 
     /** Releases the locks and removes the waiters, and then grants every request that this unblocks. */
-    static CoordinatorState end(CoordinatorState state, Collection<LockName> released, Collection<LockWaiter> gone) {
-        if (released.isEmpty() && gone.isEmpty()) {
+    static CoordinatorState releaseAndGrant(CoordinatorState state, Collection<LockName> released, Collection<LockWaiter> removedWaiters) {
+        if (released.isEmpty() && removedWaiters.isEmpty()) {
             return state;
         }
         LockTable locks = state.locks();
@@ -74,7 +74,7 @@ final class LockGrants {
         for (LockName name : released) {
             locks = locks.without(name);
         }
-        for (LockWaiter waiter : gone) {
+        for (LockWaiter waiter : removedWaiters) {
             locks = locks.without(waiter);
             waiter.names().stream()
                     .filter(name -> waiter.equals(queue.first(name)))

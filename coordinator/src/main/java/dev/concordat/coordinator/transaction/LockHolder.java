@@ -9,8 +9,8 @@ public sealed interface LockHolder extends Comparable<LockHolder> {
     @Override
     default int compareTo(LockHolder other) {
         return switch (this) {
-            case Transaction own -> other instanceof Transaction that ? own.id().compareTo(that.id()) : -1;
-            case Timed own -> other instanceof Timed that ? Timed.ORDER.compare(own, that) : 1;
+            case Transaction self -> other instanceof Transaction that ? self.id().compareTo(that.id()) : -1;
+            case Timed self -> other instanceof Timed that ? Timed.ORDER.compare(self, that) : 1;
         };
     }
 
@@ -20,15 +20,15 @@ public sealed interface LockHolder extends Comparable<LockHolder> {
     /**
      * The holder of a timed lock.
      *
-     * @param owner the calling principal, or {@link Header#NO_NAME}
+     * @param owner the calling principal, or {@link Header#ANONYMOUS}
      */
     record Timed(String name, String owner) implements LockHolder {
 
         private static final Comparator<Timed> ORDER =
                 Comparator.comparing(Timed::name).thenComparing(Timed::owner);
 
-        boolean isOpenTo(String principal) {
-            return owner.equals(Header.NO_NAME) || owner.equals(principal);
+        boolean isModifiableBy(String principal) {
+            return owner.equals(Header.ANONYMOUS) || owner.equals(principal);
         }
     }
 }

@@ -60,7 +60,7 @@ public sealed interface LockOperation {
     /**
      * Releases a timed lock, provided that the token is still current.
      *
-     * @param principal the caller, or {@link Header#NO_NAME}
+     * @param principal the caller, or {@link Header#ANONYMOUS}
      * @param operator the caller's name if it may release the locks of other principals, otherwise null
      */
     record Release(

@@ -11,7 +11,7 @@ record LockQueue(
         TreePSet<LockWaiter> byArrival,
         SortedIndex<LockName, LockWaiter> byName,
         SortedIndex<LockHolder, LockWaiter> byHolder,
-        SortedIndex<LogTime, LockWaiter> byEnd) {
+        SortedIndex<LogTime, LockWaiter> byDeadline) {
 
     static final LockQueue EMPTY = new LockQueue(
             TreePMap.empty(), TreePSet.empty(), SortedIndex.empty(), SortedIndex.empty(), SortedIndex.empty());
@@ -34,7 +34,7 @@ record LockQueue(
                 byArrival.plus(waiter),
                 names,
                 byHolder.plus(waiter.holder(), waiter),
-                byEnd.plus(waiter.until(), waiter));
+                byDeadline.plus(waiter.until(), waiter));
     }
 
     LockQueue without(LockWaiter waiter) {
@@ -50,7 +50,7 @@ record LockQueue(
                 byArrival.minus(waiter),
                 names,
                 byHolder.minus(waiter.holder(), waiter),
-                byEnd.minus(waiter.until(), waiter));
+                byDeadline.minus(waiter.until(), waiter));
     }
 
     /** Returns the earliest waiter for a lock, or null if it has none. */

@@ -90,11 +90,11 @@ public record LockTable(
 
     /** Whether a timed lock or a wait has ended at {@code time}, so that an entry of that time changes the table. */
     public boolean isDue(LogTime time) {
-        return hasCome(held.byExpiry().firstKey(), time)
-                || hasCome(queue.byEnd().firstKey(), time);
+        return isReached(held.byExpiry().firstKey(), time)
+                || isReached(queue.byDeadline().firstKey(), time);
     }
 
-    private static boolean hasCome(@Nullable LogTime due, LogTime time) {
+    private static boolean isReached(@Nullable LogTime due, LogTime time) {
         return due != null && !time.isBefore(due);
     }
 
@@ -126,28 +126,28 @@ public record LockTable(
     }
 
     LockTable with(Lock lock) {
-        return changed(held.with(lock), queue, lock.holder());
+        return updated(held.with(lock), queue, lock.holder());
     }
 
     LockTable without(LockName name) {
         Lock lock = find(name);
-        return lock == null ? this : changed(held.without(name), queue, lock.holder());
+        return lock == null ? this : updated(held.without(name), queue, lock.holder());
     }
 
     LockTable with(LockWaiter waiter) {
-        return changed(held, queue.with(waiter), waiter.holder());
+        return updated(held, queue.with(waiter), waiter.holder());
     }
 
     LockTable without(LockWaiter waiter) {
-        return changed(held, queue.without(waiter), waiter.holder());
+        return updated(held, queue.without(waiter), waiter.holder());
     }
 
-    private LockTable changed(HeldLocks locks, LockQueue waiters, LockHolder affected) {
-        boolean both = waiters.byHolder().contains(affected) && locks.byHolder().contains(affected);
+    private LockTable updated(HeldLocks locks, LockQueue waiters, LockHolder affected) {
+        boolean holdsAndWaits = waiters.byHolder().contains(affected) && locks.byHolder().contains(affected);
         return new LockTable(
                 locks,
                 waiters,
-                both ? waitingHolders.plus(affected) : waitingHolders.minus(affected),
+                holdsAndWaits ? waitingHolders.plus(affected) : waitingHolders.minus(affected),
                 counters,
                 recent);
     }

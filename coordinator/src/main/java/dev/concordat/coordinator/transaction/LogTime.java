@@ -13,8 +13,8 @@ public record LogTime(long millis) implements Comparable<LogTime> {
     /** The time before the first entry. */
     public static final LogTime ZERO = new LogTime(0);
 
-    private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
-    private static final Duration SHORTEST = LONGEST.negated();
+    private static final Duration MAX_DURATION = Duration.ofMillis(Long.MAX_VALUE);
+    private static final Duration MIN_DURATION = MAX_DURATION.negated();
 
     public Instant instant() {
         return Instant.ofEpochMilli(millis);
@@ -22,24 +22,24 @@ public record LogTime(long millis) implements Comparable<LogTime> {
 
     /** Adds the duration, clamped between the epoch and the maximum, because applying an entry must not overflow. */
     public LogTime plus(Duration duration) {
-        return moved(millisOf(duration));
+        return plusMillis(millisOf(duration));
     }
 
     /** Subtracts the duration, clamped between the epoch and the maximum. */
     public LogTime minus(Duration duration) {
-        return moved(-millisOf(duration));
+        return plusMillis(-millisOf(duration));
     }
 
-    private LogTime moved(long by) {
+    private LogTime plusMillis(long delta) {
         long from = Math.max(0, millis);
-        return new LogTime(by > Long.MAX_VALUE - from ? Long.MAX_VALUE : Math.max(0, from + by));
+        return new LogTime(delta > Long.MAX_VALUE - from ? Long.MAX_VALUE : Math.max(0, from + delta));
     }
 
     private static long millisOf(Duration duration) {
-        if (duration.compareTo(LONGEST) > 0) {
+        if (duration.compareTo(MAX_DURATION) > 0) {
             return Long.MAX_VALUE;
         }
-        return duration.compareTo(SHORTEST) < 0 ? -Long.MAX_VALUE : duration.toMillis();
+        return duration.compareTo(MIN_DURATION) < 0 ? -Long.MAX_VALUE : duration.toMillis();
     }
 
     public boolean isBefore(LogTime other) {

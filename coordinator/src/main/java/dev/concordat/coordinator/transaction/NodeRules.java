@@ -6,22 +6,22 @@ final class NodeRules {
     private NodeRules() {}
 
     static Transition announce(CoordinatorState state, Command.AnnounceNode command) {
-        if (!state.nodes().hasRoomFor(command.node().node())) {
+        if (!state.nodes().hasCapacityFor(command.node().node())) {
             return state.rejected(new Rejection.DirectoryFull());
         }
-        return state.withNodes(state.nodes().with(command.node())).noted();
+        return state.withNodes(state.nodes().with(command.node())).withoutResult();
     }
 
     static Transition forget(CoordinatorState state, Command.ForgetNode command) {
-        return state.withNodes(state.nodes().without(command.node())).noted();
+        return state.withNodes(state.nodes().without(command.node())).withoutResult();
     }
 
     /** Checks the current announcements again, because the proposer may have seen an older state. */
     static Transition raise(CoordinatorState state, Command.RaiseLevel command) {
-        boolean all = state.nodes().levelOfAll(command.members()) >= command.level();
-        return all && command.level() > state.nodes().level()
+        boolean supportedByAll = state.nodes().commonLevel(command.members()) >= command.level();
+        return supportedByAll && command.level() > state.nodes().level()
                 ? RetentionRules.keepHolders(state.withNodes(state.nodes().raisedTo(command.level())))
-                        .noted()
-                : state.noted();
+                        .withoutResult()
+                : state.withoutResult();
     }
 }

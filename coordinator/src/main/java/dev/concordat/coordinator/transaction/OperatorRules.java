@@ -11,7 +11,7 @@ final class OperatorRules {
 
     static Transition retry(CoordinatorState state, Command.Retry command) {
         return switch (state.find(command.id())) {
-            case null -> state.unknown(command.id());
+            case null -> state.rejectedAsUnknown(command.id());
             case Active active -> state.unchanged(active);
             case Finished finished -> state.unchanged(finished);
             case Undelivered undelivered -> retry(state, undelivered, command);
@@ -20,7 +20,7 @@ final class OperatorRules {
 
     private static Transition retry(CoordinatorState state, Undelivered undelivered, Command.Retry command) {
         Branches due = undelivered.branches().map(branch -> switch (branch.state()) {
-            case HAZARD -> branch.askedAgain();
+            case HAZARD -> branch.resetForRetry();
             case ENLISTED, PREPARED -> branch.dueNow();
             case READ_ONLY, COMMITTED, ABORTED, RESOLVED -> branch;
         });
@@ -36,15 +36,15 @@ final class OperatorRules {
     }
 
     /** Records an operator action if the decision needed operator rights because another principal is the owner. */
-    static Transition noting(@Nullable String operator, String word, @Nullable String reason, Transition transition) {
+    static Transition withOperatorAudit(@Nullable String operator, String actionName, @Nullable String reason, Transition transition) {
         if (operator == null
                 || !(transition.reply() instanceof Reply.Accepted accepted)
                 || !accepted.changed()
-                || accepted.transaction().header().isOpenTo(operator)) {
+                || accepted.transaction().header().isModifiableBy(operator)) {
             return transition;
         }
         Command.RecordAction action = new Command.RecordAction(
-                operator, word, accepted.transaction().id().value(), reason);
+                operator, actionName, accepted.transaction().id().value(), reason);
         List<Effect> effects = new ArrayList<>(transition.effects());
         effects.add(new Effect.OperatorActed(transition.state().now(), action));
         return new Transition(transition.state(), transition.reply(), effects);
@@ -52,12 +52,12 @@ final class OperatorRules {
 
     /** Changes no state. The command exists only to put the action in the log. */
     static Transition record(CoordinatorState state, Command.RecordAction command) {
-        return new Transition(state, new Reply.Noted(), List.of(new Effect.OperatorActed(state.now(), command)));
+        return new Transition(state, new Reply.NoResult(), List.of(new Effect.OperatorActed(state.now(), command)));
     }
 
     static Transition resolve(CoordinatorState state, Command.Resolve command) {
         return switch (state.find(command.id())) {
-            case null -> state.unknown(command.id());
+            case null -> state.rejectedAsUnknown(command.id());
             case Active active -> state.rejected(new Rejection.NotResolvable(active.id(), command.branch()));
             case Decided decided -> resolve(state, decided, command);
         };
@@ -78,7 +78,7 @@ final class OperatorRules {
         Resolution resolution = command.resolution();
         String detail = branch.id() + " " + resolution.outcome().wireName() + " by " + resolution.operator() + ": "
                 + resolution.reason();
-        Transition resolved = DeliveryRules.change(
+        Transition resolved = DeliveryRules.updateBranch(
                 state,
                 undelivered,
                 branch.resolved(resolution),

@@ -12,36 +12,36 @@ public final class Protocol {
      * Applies one command. Total and deterministic: it never throws, for any command or timestamp.
      *
      * @param before the state after all earlier commands
-     * @param stamp the leader's clock when it appended the entry
+     * @param timestamp the leader's clock when it appended the entry
      */
-    public static Transition apply(CoordinatorState before, Command command, LogTime stamp) {
-        CoordinatorState state = LockGrants.expire(before.at(stamp));
-        return LockGrants.follow(command, RetentionRules.retain(applied(state, command)));
+    public static Transition apply(CoordinatorState before, Command command, LogTime timestamp) {
+        CoordinatorState state = LockGrants.expire(before.advancedTo(timestamp));
+        return LockGrants.updateLocks(command, RetentionRules.retain(dispatch(state, command)));
     }
 
-    private static Transition applied(CoordinatorState state, Command command) {
+    private static Transition dispatch(CoordinatorState state, Command command) {
         return switch (command) {
             case Command.Begin begin -> EnlistmentRules.begin(state, begin);
             case Command.Enlist enlist -> EnlistmentRules.enlist(state, enlist);
             case Command.DecideCommit decide -> DecisionRules.commit(state, decide);
             case Command.DecideAbort decide -> DecisionRules.abort(state, decide);
             case Command.AbortIfExpired expire -> DecisionRules.expire(state, expire);
-            case Command.InquireExpired inquire -> InquiryRules.expired(state, inquire);
+            case Command.InquireExpired inquire -> InquiryRules.inquireExpired(state, inquire);
             case Command.Acknowledge acknowledge -> DeliveryRules.acknowledge(state, acknowledge);
-            case Command.ReportHazard hazard -> DeliveryRules.hazard(state, hazard);
-            case Command.ReportFailure failure -> DeliveryRules.failure(state, failure);
+            case Command.ReportHazard hazard -> DeliveryRules.recordHazard(state, hazard);
+            case Command.ReportFailure failure -> DeliveryRules.recordFailure(state, failure);
             case Command.Retry retry -> OperatorRules.retry(state, retry);
             case Command.Resolve resolve -> OperatorRules.resolve(state, resolve);
             case Command.RecordAction record -> OperatorRules.record(state, record);
             case Command.Register register -> RegistrationRules.register(state, register);
             case Command.Deregister deregister -> RegistrationRules.deregister(state, deregister);
-            case Command.ReportReach report -> ReachRules.report(state, report);
-            case Command.AdoptPolicy adopt -> state.withPolicy(adopt.policy()).noted();
+            case Command.ReportReach report -> ReachabilityRules.report(state, report);
+            case Command.AdoptPolicy adopt -> state.withPolicy(adopt.policy()).withoutResult();
             case Command.AnnounceNode announce -> NodeRules.announce(state, announce);
             case Command.ForgetNode forget -> NodeRules.forget(state, forget);
             case Command.RaiseLevel raise -> NodeRules.raise(state, raise);
             case Command.Locking locking -> LockRules.apply(state, locking);
-            case Command.AdvanceTime advance -> state.noted();
+            case Command.AdvanceTime advance -> state.withoutResult();
         };
     }
 }

@@ -12,12 +12,12 @@ final class RegistrationRules {
     private RegistrationRules() {}
 
     static Transition register(CoordinatorState state, Command.Register command) {
-        InstanceDirectory directory = state.directory().withoutDeadSince(command.participant(), state.horizon());
-        if (!directory.hasRoomFor(command.participant(), command.instance())
+        InstanceDirectory directory = state.directory().withoutExpiredBefore(command.participant(), state.horizon());
+        if (!directory.hasCapacityFor(command.participant(), command.instance())
                 && !directory.instances().containsKey(command.participant())) {
-            directory = directory.withoutDeadSince(state.horizon());
+            directory = directory.withoutExpiredBefore(state.horizon());
         }
-        if (!directory.hasRoomFor(command.participant(), command.instance())) {
+        if (!directory.hasCapacityFor(command.participant(), command.instance())) {
             return state.rejected(new Rejection.DirectoryFull());
         }
         Instance before = directory.find(command.participant(), command.instance());
@@ -36,24 +36,24 @@ final class RegistrationRules {
         if (conflict != null) {
             return state.rejected(new Rejection.DatabaseConflict(renewed, conflict));
         }
-        InstanceDirectory entered = directory.with(renewed);
+        InstanceDirectory updated = directory.with(renewed);
         if (wasUp || !renewed.isUp(state.now())) {
-            return new Transition(state.withDirectory(entered), new Reply.Leased(renewed), List.of());
+            return new Transition(state.withDirectory(updated), new Reply.Leased(renewed), List.of());
         }
         return new Transition(
-                state.withDirectory(entered.withoutOutage(command.participant())),
+                state.withDirectory(updated.withoutOutage(command.participant())),
                 new Reply.Leased(renewed),
-                cameUp(command.participant(), directory.outageOf(command.participant())));
+                instanceUpEffects(command.participant(), directory.outageOf(command.participant())));
     }
 
     /** Returns a running instance that shares no database with this one, so neither could finish the other's branches. */
     private static @Nullable Instance conflictOf(Instance renewed, InstanceDirectory directory, LogTime now) {
-        Set<String> own = new LinkedHashSet<>();
-        renewed.databases().forEach(database -> own.add(database.id()));
+        Set<String> databaseIds = new LinkedHashSet<>();
+        renewed.databases().forEach(database -> databaseIds.add(database.id()));
         return directory.of(renewed.participant()).stream()
                 .filter(other ->
-                        other.isUp(now) && !own.isEmpty() && !other.databases().isEmpty())
-                .filter(other -> other.databases().stream().noneMatch(database -> own.contains(database.id())))
+                        other.isUp(now) && !databaseIds.isEmpty() && !other.databases().isEmpty())
+                .filter(other -> other.databases().stream().noneMatch(database -> databaseIds.contains(database.id())))
                 // One process can register under two names.
                 .filter(other -> !other.instance().equals(renewed.instance())
                         && !other.address().equals(renewed.address()))
@@ -62,13 +62,13 @@ final class RegistrationRules {
     }
 
     /** A new registration ends the participant's outage, until a call to it fails again. */
-    private static List<Effect> cameUp(ParticipantName participant, @Nullable Outage ended) {
+    private static List<Effect> instanceUpEffects(ParticipantName participant, @Nullable Outage endedOutage) {
         Effect up = new Effect.InstanceUp(participant);
-        return ended == null ? List.of(up) : List.of(up, new Effect.BackInReach(participant, ended));
+        return endedOutage == null ? List.of(up) : List.of(up, new Effect.ParticipantReachable(participant, endedOutage));
     }
 
     static Transition deregister(CoordinatorState state, Command.Deregister command) {
         return state.withDirectory(state.directory().without(command.participant(), command.instance()))
-                .noted();
+                .withoutResult();
     }
 }

@@ -13,7 +13,7 @@ public sealed interface Reply {
     record Accepted(GlobalTransaction transaction, boolean changed) implements Reply {}
 
     /** The outcome for an inquiry. */
-    record Answered(Outcome outcome) implements Reply {}
+    record InquiryOutcome(Outcome outcome) implements Reply {}
 
     /** A lease was granted or renewed. */
     record Leased(Instance instance) implements Reply {}
@@ -22,7 +22,7 @@ public sealed interface Reply {
     record OfLocks(LockResult result) implements Reply {}
 
     /** The command was applied and has no result. */
-    record Noted() implements Reply {}
+    record NoResult() implements Reply {}
 
     /** The command was rejected and changed nothing. */
     record Rejected(Rejection rejection) implements Reply {}

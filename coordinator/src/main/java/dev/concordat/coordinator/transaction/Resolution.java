@@ -6,16 +6,16 @@ package dev.concordat.coordinator.transaction;
  * @param outcome the outcome that the operator found at the participant
  * @param operator the operator's name
  */
-public record Resolution(Found outcome, String reason, String operator) {
+public record Resolution(VerifiedOutcome outcome, String reason, String operator) {
 
     /** The outcome of the branch, as verified by the operator. */
-    public enum Found {
+    public enum VerifiedOutcome {
         COMMITTED("committed"),
         ABORTED("aborted");
 
         private final String wireName;
 
-        Found(String wireName) {
+        VerifiedOutcome(String wireName) {
             this.wireName = wireName;
         }
 

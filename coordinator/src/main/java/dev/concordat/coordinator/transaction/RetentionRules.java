@@ -15,18 +15,18 @@ import org.pcollections.TreePSet;
 final class RetentionRules {
 
     /** Maximum number of transactions forgotten per command, which keeps applying fast. */
-    static final int MAX_FORGOTTEN_AT_ONCE = 16;
+    static final int MAX_FORGOTTEN_PER_COMMAND = 16;
 
     /** Maximum number of transactions summarized per command. */
-    static final int MAX_SUMMARIZED_AT_ONCE = 256;
+    static final int MAX_SUMMARIZED_PER_COMMAND = 256;
 
     /**
      * Approximate number of finished transactions kept in full. Changing it needs a new feature level, because replicas
      * must agree.
      */
-    static final int MOST_WHOLE = 10_000;
+    static final int MAX_UNSUMMARIZED = 10_000;
 
-    private static final long NANOS_OF_A_SECOND = 1_000_000_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private RetentionRules() {}
 
@@ -56,10 +56,10 @@ final class RetentionRules {
         CoordinatorState state = applied.state();
         List<TransactionId> due = new ArrayList<>();
         TransactionTable remaining = state.table();
-        while (due.size() < MAX_FORGOTTEN_AT_ONCE) {
-            Due first = first(remaining.retained(), remaining.presumed());
+        while (due.size() < MAX_FORGOTTEN_PER_COMMAND) {
+            DueEntry first = first(remaining.retained(), remaining.presumedAborts());
             // A transaction may be forgotten only when its id is too old to be decided again (I6).
-            if (first == null || !hasPassed(state, first.at()) || !state.isTooOld(first.id())) {
+            if (first == null || !isRetentionOver(state, first.at()) || !state.isTooOld(first.id())) {
                 break;
             }
             remaining = remaining.without(first.id());
@@ -67,7 +67,7 @@ final class RetentionRules {
         }
         SummaryBlock oldest = remaining.summaries().oldest();
         if (oldest != null
-                && hasPassed(state, remaining.retentionOf(oldest))
+                && isRetentionOver(state, remaining.retentionStart(oldest))
                 && state.isTooOld(oldest.last().createdAt())) {
             remaining = remaining.withoutOldestSummaries();
         }
@@ -84,15 +84,15 @@ final class RetentionRules {
      * Returns the earliest entry of both sets. Versions before level 3 keep a single index and forget in that order
      * (I12).
      */
-    private static @Nullable Due first(TreePSet<Due> retained, TreePSet<Due> presumed) {
-        if (retained.isEmpty() || presumed.isEmpty()) {
-            TreePSet<Due> rest = retained.isEmpty() ? presumed : retained;
-            return rest.isEmpty() ? null : rest.first();
+    private static @Nullable DueEntry first(TreePSet<DueEntry> retained, TreePSet<DueEntry> presumedAborts) {
+        if (retained.isEmpty() || presumedAborts.isEmpty()) {
+            TreePSet<DueEntry> remaining = retained.isEmpty() ? presumedAborts : retained;
+            return remaining.isEmpty() ? null : remaining.first();
         }
-        return retained.first().compareTo(presumed.first()) < 0 ? retained.first() : presumed.first();
+        return retained.first().compareTo(presumedAborts.first()) < 0 ? retained.first() : presumedAborts.first();
     }
 
-    private static boolean hasPassed(CoordinatorState state, LogTime since) {
+    private static boolean isRetentionOver(CoordinatorState state, LogTime since) {
         return since.plus(state.policy().outcomeRetention()).isBefore(state.now());
     }
 
@@ -102,20 +102,20 @@ final class RetentionRules {
      */
     private static Transition summarizeDue(Transition applied) {
         CoordinatorState state = applied.state();
-        TreePSet<Due> whole = state.table().retained();
-        if (state.nodes().level() < ClusterNodes.SUMMARIES || whole.isEmpty()) {
+        TreePSet<DueEntry> unsummarized = state.table().retained();
+        if (state.nodes().level() < ClusterNodes.SUMMARIES_LEVEL || unsummarized.isEmpty()) {
             return applied;
         }
         Duration retention = state.policy().outcomeRetention();
-        boolean tooMany = whole.size() >= MOST_WHOLE + MAX_SUMMARIZED_AT_ONCE;
-        if (!tooMany && state.now().isBefore(whole.first().at().plus(part(retention, 2)))) {
+        boolean tooMany = unsummarized.size() >= MAX_UNSUMMARIZED + MAX_SUMMARIZED_PER_COMMAND;
+        if (!tooMany && state.now().isBefore(unsummarized.first().at().plus(divide(retention, 2)))) {
             return applied;
         }
-        Duration young = part(retention, 4);
+        Duration minAge = divide(retention, 4);
         List<TransactionId> due = new ArrayList<>();
-        for (Due next : whole) {
-            boolean isYoung = state.now().isBefore(next.at().plus(young));
-            if (due.size() == MAX_SUMMARIZED_AT_ONCE || (isYoung && !tooMany)) {
+        for (DueEntry next : unsummarized) {
+            boolean isTooRecent = state.now().isBefore(next.at().plus(minAge));
+            if (due.size() == MAX_SUMMARIZED_PER_COMMAND || (isTooRecent && !tooMany)) {
                 break;
             }
             due.add(next.id());
@@ -124,8 +124,8 @@ final class RetentionRules {
     }
 
     /** Equivalent to {@link Duration#dividedBy} without its decimal arithmetic, because this runs for every command. */
-    private static Duration part(Duration whole, int of) {
-        long rest = whole.getSeconds() % of * NANOS_OF_A_SECOND + whole.getNano();
-        return Duration.ofSeconds(whole.getSeconds() / of, rest / of);
+    private static Duration divide(Duration duration, int divisor) {
+        long remaining = duration.getSeconds() % divisor * NANOS_PER_SECOND + duration.getNano();
+        return Duration.ofSeconds(duration.getSeconds() / divisor, remaining / divisor);
     }
 }

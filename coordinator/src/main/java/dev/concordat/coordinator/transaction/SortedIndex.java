@@ -40,7 +40,7 @@ record SortedIndex<K extends Comparable<? super K>, V extends Comparable<? super
     }
 
     SortedIndex<K, V> minus(K key, V value) {
-        TreePSet<V> rest = get(key).minus(value);
-        return new SortedIndex<>(rest.isEmpty() ? entries.minus(key) : entries.plus(key, rest));
+        TreePSet<V> remaining = get(key).minus(value);
+        return new SortedIndex<>(remaining.isEmpty() ? entries.minus(key) : entries.plus(key, remaining));
     }
 }

@@ -48,7 +48,7 @@ public record Summaries(
             return null;
         }
         PackedId packed = PackedId.of(id);
-        Summary found = blocks.get(placeOf(packed)).find(packed);
+        Summary found = blocks.get(blockIndexOf(packed)).find(packed);
         return found == null ? null : found.transaction();
     }
 
@@ -59,12 +59,12 @@ public record Summaries(
                 .map(Summary::transaction);
     }
 
-    List<Finished> newest(@Nullable PackedId before, LogTime createdUntil, Predicate<Outline> wanted, int limit) {
+    List<Finished> newest(@Nullable PackedId before, LogTime createdUntil, Predicate<Outline> filter, int limit) {
         List<Finished> newest = new ArrayList<>();
-        int from = before == null || blocks.isEmpty() ? blocks.size() - 1 : placeOf(before);
-        for (int place = from; place >= 0; place--) {
-            SummaryBlock block = blocks.get(place);
-            List<Outline> matching = block.outlines().stream().filter(wanted).toList();
+        int from = before == null || blocks.isEmpty() ? blocks.size() - 1 : blockIndexOf(before);
+        for (int blockIndex = from; blockIndex >= 0; blockIndex--) {
+            SummaryBlock block = blocks.get(blockIndex);
+            List<Outline> matching = block.outlines().stream().filter(filter).toList();
             for (int i = matching.isEmpty() ? -1 : block.size() - 1; i >= 0; i--) {
                 Summary summary = block.get(i);
                 boolean isInRange = !createdUntil.isBefore(summary.packed().createdAt())
@@ -81,7 +81,7 @@ public record Summaries(
     }
 
     /** Returns the index of the last block that starts at or before this id, or else of the first block. */
-    private int placeOf(PackedId id) {
+    private int blockIndexOf(PackedId id) {
         int low = 0;
         int high = blocks.size() - 1;
         while (low < high) {
@@ -98,33 +98,33 @@ public record Summaries(
     /**
      * Returns a copy with additional summaries.
      *
-     * @param more new summaries, sorted by id
+     * @param added new summaries, sorted by id
      */
-    Summaries plus(List<Summary> more) {
-        if (more.isEmpty()) {
+    Summaries plus(List<Summary> added) {
+        if (added.isEmpty()) {
             return this;
         }
         if (blocks.isEmpty()) {
-            return with(SummaryBlock.of(more), more.size());
+            return with(SummaryBlock.of(added), added.size());
         }
-        int place = placeOf(more.getFirst().packed());
-        List<SummaryBlock> changed = new ArrayList<>(blocks.subList(0, place));
-        int taken = 0;
-        for (; place < blocks.size(); place++) {
-            int end = place + 1 == blocks.size()
-                    ? more.size()
-                    : before(blocks.get(place + 1).first(), more, taken);
-            if (end == taken) {
-                changed.add(blocks.get(place));
+        int blockIndex = blockIndexOf(added.getFirst().packed());
+        List<SummaryBlock> changed = new ArrayList<>(blocks.subList(0, blockIndex));
+        int consumed = 0;
+        for (; blockIndex < blocks.size(); blockIndex++) {
+            int end = blockIndex + 1 == blocks.size()
+                    ? added.size()
+                    : endIndexBefore(blocks.get(blockIndex + 1).first(), added, consumed);
+            if (end == consumed) {
+                changed.add(blocks.get(blockIndex));
             } else {
-                changed.addAll(blocks.get(place).plus(more.subList(taken, end)));
+                changed.addAll(blocks.get(blockIndex).plus(added.subList(consumed, end)));
             }
-            taken = end;
+            consumed = end;
         }
-        return with(changed, size + more.size());
+        return with(changed, size + added.size());
     }
 
-    private static int before(PackedId id, List<Summary> summaries, int from) {
+    private static int endIndexBefore(PackedId id, List<Summary> summaries, int from) {
         int end = from;
         while (end < summaries.size() && summaries.get(end).packed().compareTo(id) < 0) {
             end++;
@@ -133,8 +133,8 @@ public record Summaries(
     }
 
     Summaries without(SummaryBlock block) {
-        List<SummaryBlock> rest = new ArrayList<>(blocks);
-        rest.remove(placeOf(block.first()));
-        return with(rest, size - block.size());
+        List<SummaryBlock> remaining = new ArrayList<>(blocks);
+        remaining.remove(blockIndexOf(block.first()));
+        return with(remaining, size - block.size());
     }
 }

@@ -14,26 +14,26 @@ import org.jspecify.annotations.Nullable;
 public final class SummaryBlock {
 
     /** Maximum number of summaries per block, small enough to copy the block on an insert. */
-    static final int MOST = 1_024;
+    static final int MAX_SIZE = 1_024;
 
     /** Maximum number of outlines that a new one is compared with. Unbounded distinct names cost memory, not time. */
-    private static final int MOST_COMPARED = 64;
+    private static final int MAX_COMPARED = 64;
 
     /** High and low half of each identifier. */
     private final long[] ids;
     /** Decision time and completion time of each summary. */
     private final long[] times;
     /** Index of each summary's outline. */
-    private final short[] kinds;
+    private final short[] outlineIndexes;
 
     private final Outline[] outlines;
     private final long lastCompletion;
 
     /** Takes ownership of the arrays, which must not be used elsewhere. */
-    private SummaryBlock(long[] ids, long[] times, short[] kinds, Outline[] outlines) {
+    private SummaryBlock(long[] ids, long[] times, short[] outlineIndexes, Outline[] outlines) {
         this.ids = ids;
         this.times = times;
-        this.kinds = kinds;
+        this.outlineIndexes = outlineIndexes;
         this.outlines = outlines;
         long last = 0;
         for (int i = 1; i < times.length; i += 2) {
@@ -47,15 +47,15 @@ public final class SummaryBlock {
      *
      * @throws IllegalArgumentException if the data is unsorted or incomplete
      */
-    public static SummaryBlock of(long[] ids, long[] times, int[] kinds, List<Outline> outlines) {
-        int size = kinds.length;
-        if (size == 0 || size > MOST || ids.length != 2 * size || times.length != 2 * size) {
-            throw new IllegalArgumentException("a block of summaries holds 1 to " + MOST + ", each whole");
+    public static SummaryBlock of(long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines) {
+        int size = outlineIndexes.length;
+        if (size == 0 || size > MAX_SIZE || ids.length != 2 * size || times.length != 2 * size) {
+            throw new IllegalArgumentException("a block of summaries holds 1 to " + MAX_SIZE + ", each whole");
         }
-        if (Arrays.stream(kinds).anyMatch(kind -> kind < 0 || kind >= outlines.size())) {
+        if (Arrays.stream(outlineIndexes).anyMatch(index -> index < 0 || index >= outlines.size())) {
             throw new IllegalArgumentException("a summary without its outline");
         }
-        SummaryBlock block = part(ids, times, kinds, outlines, 0, size);
+        SummaryBlock block = slice(ids, times, outlineIndexes, outlines, 0, size);
         for (int i = 1; i < size; i++) {
             if (block.id(i - 1).compareTo(block.id(i)) >= 0) {
                 throw new IllegalArgumentException("I10: summaries are in the order of their identifiers, each once");
@@ -65,23 +65,23 @@ public final class SummaryBlock {
     }
 
     /** Creates a block from a range of summaries, with only the outlines that they use, in order of first use. */
-    private static SummaryBlock part(long[] ids, long[] times, int[] kinds, List<Outline> outlines, int from, int to) {
-        short[] places = new short[outlines.size()];
-        Arrays.fill(places, (short) -1);
-        List<Outline> needed = new ArrayList<>();
-        short[] theirs = new short[to - from];
+    private static SummaryBlock slice(long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, int from, int to) {
+        short[] remapping = new short[outlines.size()];
+        Arrays.fill(remapping, (short) -1);
+        List<Outline> usedOutlines = new ArrayList<>();
+        short[] sliceIndexes = new short[to - from];
         for (int i = from; i < to; i++) {
-            if (places[kinds[i]] < 0) {
-                places[kinds[i]] = (short) needed.size();
-                needed.add(outlines.get(kinds[i]));
+            if (remapping[outlineIndexes[i]] < 0) {
+                remapping[outlineIndexes[i]] = (short) usedOutlines.size();
+                usedOutlines.add(outlines.get(outlineIndexes[i]));
             }
-            theirs[i - from] = places[kinds[i]];
+            sliceIndexes[i - from] = remapping[outlineIndexes[i]];
         }
         return new SummaryBlock(
                 Arrays.copyOfRange(ids, 2 * from, 2 * to),
                 Arrays.copyOfRange(times, 2 * from, 2 * to),
-                theirs,
-                needed.toArray(Outline[]::new));
+                sliceIndexes,
+                usedOutlines.toArray(Outline[]::new));
     }
 
     /** Distributes the summaries over blocks of about equal size. */
@@ -92,49 +92,49 @@ public final class SummaryBlock {
     /**
      * Returns this block merged with more summaries, split into several blocks if it would be too large.
      *
-     * @param more summaries that are not in this block, sorted by id
+     * @param added summaries that are not in this block, sorted by id
      */
-    List<SummaryBlock> plus(List<Summary> more) {
-        int sum = size() + more.size();
-        long[] allIds = new long[2 * sum];
-        long[] allTimes = new long[2 * sum];
-        int[] allKinds = new int[sum];
-        List<Outline> known = new ArrayList<>(outlines());
-        int own = 0;
-        for (int i = 0; i < sum; i++) {
-            int taken = i - own;
-            if (taken == more.size()
-                    || (own < size() && id(own).compareTo(more.get(taken).packed()) < 0)) {
-                System.arraycopy(ids, 2 * own, allIds, 2 * i, 2);
-                System.arraycopy(times, 2 * own, allTimes, 2 * i, 2);
-                allKinds[i] = kinds[own++];
+    List<SummaryBlock> plus(List<Summary> added) {
+        int total = size() + added.size();
+        long[] allIds = new long[2 * total];
+        long[] allTimes = new long[2 * total];
+        int[] allOutlineIndexes = new int[total];
+        List<Outline> existing = new ArrayList<>(outlines());
+        int ownIndex = 0;
+        for (int i = 0; i < total; i++) {
+            int addedIndex = i - ownIndex;
+            if (addedIndex == added.size()
+                    || (ownIndex < size() && id(ownIndex).compareTo(added.get(addedIndex).packed()) < 0)) {
+                System.arraycopy(ids, 2 * ownIndex, allIds, 2 * i, 2);
+                System.arraycopy(times, 2 * ownIndex, allTimes, 2 * i, 2);
+                allOutlineIndexes[i] = outlineIndexes[ownIndex++];
             } else {
-                Summary next = more.get(taken);
+                Summary next = added.get(addedIndex);
                 allIds[2 * i] = next.packed().high();
                 allIds[2 * i + 1] = next.packed().low();
                 allTimes[2 * i] = next.decidedAt();
                 allTimes[2 * i + 1] = next.completedAt();
-                allKinds[i] = placeOf(next.outline(), known);
+                allOutlineIndexes[i] = indexOrAdd(next.outline(), existing);
             }
         }
-        int parts = (sum + MOST - 1) / MOST;
-        return IntStream.range(0, parts)
-                .mapToObj(i -> part(allIds, allTimes, allKinds, known, sum * i / parts, sum * (i + 1) / parts))
+        int blockCount = (total + MAX_SIZE - 1) / MAX_SIZE;
+        return IntStream.range(0, blockCount)
+                .mapToObj(i -> slice(allIds, allTimes, allOutlineIndexes, existing, total * i / blockCount, total * (i + 1) / blockCount))
                 .toList();
     }
 
-    private static int placeOf(Outline outline, List<Outline> known) {
-        for (int i = known.size() - 1; i >= Math.max(0, known.size() - MOST_COMPARED); i--) {
-            if (known.get(i).equals(outline)) {
+    private static int indexOrAdd(Outline outline, List<Outline> existing) {
+        for (int i = existing.size() - 1; i >= Math.max(0, existing.size() - MAX_COMPARED); i--) {
+            if (existing.get(i).equals(outline)) {
                 return i;
             }
         }
-        known.add(outline);
-        return known.size() - 1;
+        existing.add(outline);
+        return existing.size() - 1;
     }
 
     public int size() {
-        return kinds.length;
+        return outlineIndexes.length;
     }
 
     public LongStream ids() {
@@ -145,8 +145,8 @@ public final class SummaryBlock {
         return Arrays.stream(times);
     }
 
-    public IntStream kinds() {
-        return IntStream.range(0, kinds.length).map(i -> kinds[i]);
+    public IntStream outlineIndexes() {
+        return IntStream.range(0, outlineIndexes.length).map(i -> outlineIndexes[i]);
     }
 
     public List<Outline> outlines() {
@@ -170,7 +170,7 @@ public final class SummaryBlock {
     }
 
     Summary get(int i) {
-        return new Summary(id(i), times[2 * i], times[2 * i + 1], outlines[kinds[i]]);
+        return new Summary(id(i), times[2 * i], times[2 * i + 1], outlines[outlineIndexes[i]]);
     }
 
     List<Summary> all() {
@@ -201,7 +201,7 @@ public final class SummaryBlock {
         return other instanceof SummaryBlock block
                 && Arrays.equals(ids, block.ids)
                 && Arrays.equals(times, block.times)
-                && Arrays.equals(kinds, block.kinds)
+                && Arrays.equals(outlineIndexes, block.outlineIndexes)
                 && Arrays.equals(outlines, block.outlines);
     }
 

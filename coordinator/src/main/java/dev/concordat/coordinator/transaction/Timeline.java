@@ -37,8 +37,8 @@ public record Timeline(List<TransactionEvent> events, boolean isSummary) {
         if (!kind.isNaturallyBounded() && events.size() >= MAX_REPEATABLE_SIZE) {
             return this;
         }
-        List<TransactionEvent> longer = new ArrayList<>(events);
-        longer.add(new TransactionEvent(at, kind, detail));
-        return new Timeline(longer);
+        List<TransactionEvent> updated = new ArrayList<>(events);
+        updated.add(new TransactionEvent(at, kind, detail));
+        return new Timeline(updated);
     }
 }

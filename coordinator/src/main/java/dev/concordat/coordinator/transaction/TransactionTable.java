@@ -22,7 +22,7 @@ import org.pcollections.TreePSet;
  * @param unfinished the active, committing and aborting transactions
  * @param deadlines the active transactions, by deadline
  * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
- * @param presumed the unacknowledged aborts that may be forgotten, by the start of their retention
+ * @param presumedAborts the unacknowledged aborts that may be forgotten, by the start of their retention
  * @param summaries all other finished transactions
  * @param lostUntil a restore has lost the decisions of ids created up to this time; {@link LogTime#ZERO} if there was
  *     no restore
@@ -30,9 +30,9 @@ import org.pcollections.TreePSet;
 public record TransactionTable(
         TreePMap<TransactionId, GlobalTransaction> byId,
         TreePSet<TransactionId> unfinished,
-        TreePSet<Due> deadlines,
-        TreePSet<Due> retained,
-        TreePSet<Due> presumed,
+        TreePSet<DueEntry> deadlines,
+        TreePSet<DueEntry> retained,
+        TreePSet<DueEntry> presumedAborts,
         Summaries summaries,
         LogTime lostUntil) {
 
@@ -42,7 +42,7 @@ public record TransactionTable(
      */
     private static final Comparator<TransactionId> BY_AGE = TransactionId::compareTo;
 
-    private static final Comparator<Due> BY_TIME = Due::compareTo;
+    private static final Comparator<DueEntry> BY_TIME = DueEntry::compareTo;
 
     static final TransactionTable EMPTY = of(Summaries.NONE, LogTime.ZERO);
 
@@ -64,22 +64,22 @@ public record TransactionTable(
      *
      * @throws IllegalArgumentException if a transaction occurs twice
      */
-    TransactionTable filled(Iterable<GlobalTransaction> transactions) {
+    TransactionTable withTransactions(Iterable<GlobalTransaction> transactions) {
         TreeMap<TransactionId, GlobalTransaction> all = new TreeMap<>(BY_AGE);
         TreeSet<TransactionId> open = new TreeSet<>(BY_AGE);
-        TreeSet<Due> active = new TreeSet<>(BY_TIME);
-        TreeSet<Due> finished = new TreeSet<>(BY_TIME);
-        TreeSet<Due> aborting = new TreeSet<>(BY_TIME);
+        TreeSet<DueEntry> active = new TreeSet<>(BY_TIME);
+        TreeSet<DueEntry> finished = new TreeSet<>(BY_TIME);
+        TreeSet<DueEntry> aborting = new TreeSet<>(BY_TIME);
         for (GlobalTransaction transaction : transactions) {
             TransactionId id = transaction.id();
             if (all.put(id, transaction) != null || summaries.find(id) != null) {
                 throw new IllegalArgumentException("I10: a transaction is remembered once");
             }
-            Places places = placesOf(transaction);
-            addIfThere(open, places.unfinished());
-            addIfThere(active, places.deadline());
-            addIfThere(finished, places.retained());
-            addIfThere(aborting, places.presumed());
+            IndexKeys keys = indexKeysOf(transaction);
+            addIfPresent(open, keys.unfinished());
+            addIfPresent(active, keys.deadline());
+            addIfPresent(finished, keys.retained());
+            addIfPresent(aborting, keys.presumedAborts());
         }
         return new TransactionTable(
                 TreePMap.fromSortedMap(all),
@@ -113,8 +113,8 @@ public record TransactionTable(
     }
 
     public @Nullable GlobalTransaction find(TransactionId id) {
-        GlobalTransaction whole = byId.get(id);
-        return whole == null ? summaries.find(id) : whole;
+        GlobalTransaction full = byId.get(id);
+        return full == null ? summaries.find(id) : full;
     }
 
     /** Returns every transaction, full or summarized, that completed at or after {@code time}, in no defined order. */
@@ -133,88 +133,88 @@ public record TransactionTable(
      *
      * @param before exclusive upper limit of the id, or null for no limit
      * @param createdUntil inclusive upper limit of the creation time
-     * @param wanted a filter, evaluated once for an outline that many summaries share
+     * @param filter a filter, evaluated once for an outline that many summaries share
      */
     public List<Finished> newestSummaries(
-            @Nullable TransactionId before, LogTime createdUntil, Predicate<Outline> wanted, int limit) {
-        return summaries.newest(before == null ? null : PackedId.of(before), createdUntil, wanted, limit);
+            @Nullable TransactionId before, LogTime createdUntil, Predicate<Outline> filter, int limit) {
+        return summaries.newest(before == null ? null : PackedId.of(before), createdUntil, filter, limit);
     }
 
     TransactionTable put(GlobalTransaction transaction) {
-        GlobalTransaction known = byId.get(transaction.id());
-        if (known instanceof Decided before
+        GlobalTransaction existing = byId.get(transaction.id());
+        if (existing instanceof Decided before
                 && !(transaction instanceof Decided after && after.decision() == before.decision())) {
             throw new IllegalStateException("I1: the decision of a transaction never changes (R2)");
         }
-        if (known == null && summaries.find(transaction.id()) != null) {
+        if (existing == null && summaries.find(transaction.id()) != null) {
             throw new IllegalStateException("I17: a summarized transaction never changes");
         }
-        return moved(byId.plus(transaction.id(), transaction), placesOf(known), placesOf(transaction));
+        return reindexed(byId.plus(transaction.id(), transaction), indexKeysOf(existing), indexKeysOf(transaction));
     }
 
     TransactionTable without(TransactionId id) {
-        GlobalTransaction known = byId.get(id);
-        return known == null ? this : moved(byId.minus(id), placesOf(known), Places.NONE);
+        GlobalTransaction existing = byId.get(id);
+        return existing == null ? this : reindexed(byId.minus(id), indexKeysOf(existing), IndexKeys.NONE);
     }
 
     /** Removes an unacknowledged abort from those that may be forgotten. Its retention starts when it has finished. */
     TransactionTable keptUntilFinished(TransactionId id) {
-        return moved(byId, new Places(null, null, null, placesOf(byId.get(id)).presumed()), Places.NONE);
+        return reindexed(byId, new IndexKeys(null, null, null, indexKeysOf(byId.get(id)).presumedAborts()), IndexKeys.NONE);
     }
 
-    private TransactionTable moved(TreePMap<TransactionId, GlobalTransaction> changed, Places from, Places to) {
+    private TransactionTable reindexed(TreePMap<TransactionId, GlobalTransaction> changed, IndexKeys from, IndexKeys to) {
         return new TransactionTable(
                 changed,
-                moved(unfinished, from.unfinished(), to.unfinished()),
-                moved(deadlines, from.deadline(), to.deadline()),
-                moved(retained, from.retained(), to.retained()),
-                moved(presumed, from.presumed(), to.presumed()),
+                reindexed(unfinished, from.unfinished(), to.unfinished()),
+                reindexed(deadlines, from.deadline(), to.deadline()),
+                reindexed(retained, from.retained(), to.retained()),
+                reindexed(presumedAborts, from.presumedAborts(), to.presumedAborts()),
                 summaries,
                 lostUntil);
     }
 
     /** Skips the update if the index entry is unchanged, as most are, because each update copies a path of the tree. */
-    private static <T> TreePSet<T> moved(TreePSet<T> set, @Nullable T from, @Nullable T to) {
+    private static <T> TreePSet<T> reindexed(TreePSet<T> set, @Nullable T from, @Nullable T to) {
         if (Objects.equals(from, to)) {
             return set;
         }
-        TreePSet<T> rest = from == null ? set : set.minus(from);
-        return to == null ? rest : rest.plus(to);
+        TreePSet<T> remaining = from == null ? set : set.minus(from);
+        return to == null ? remaining : remaining.plus(to);
     }
 
-    private static <T> void addIfThere(Set<T> set, @Nullable T place) {
-        if (place != null) {
-            set.add(place);
+    private static <T> void addIfPresent(Set<T> set, @Nullable T key) {
+        if (key != null) {
+            set.add(key);
         }
     }
 
     private TransactionTable withSummaries(Summaries changed) {
-        return new TransactionTable(byId, unfinished, deadlines, retained, presumed, changed, lostUntil);
+        return new TransactionTable(byId, unfinished, deadlines, retained, presumedAborts, changed, lostUntil);
     }
 
     /** Replaces these finished transactions with their summaries. */
     TransactionTable summarized(List<TransactionId> ids) {
-        TransactionTable rest = this;
+        TransactionTable remaining = this;
         List<Summary> added = new ArrayList<>(ids.size());
         for (TransactionId id : ids) {
             if (!(byId.get(id) instanceof Finished finished)) {
                 throw new IllegalStateException("I17: only what has ended is summarized");
             }
             added.add(Summary.of(finished));
-            rest = rest.without(id);
+            remaining = remaining.without(id);
         }
         added.sort(null);
-        TransactionTable summarized = rest.withSummaries(summaries.plus(added));
+        TransactionTable summarized = remaining.withSummaries(summaries.plus(added));
         for (TransactionId id : ids) {
-            if (!isRemembered(byId.get(id), summarized.find(id))) {
+            if (!matchesSummary(byId.get(id), summarized.find(id))) {
                 throw new IllegalStateException("I17: a summary answers like the whole transaction (R2)");
             }
         }
         return summarized;
     }
 
-    private static boolean isRemembered(@Nullable GlobalTransaction whole, @Nullable GlobalTransaction summary) {
-        return whole instanceof Finished before
+    private static boolean matchesSummary(@Nullable GlobalTransaction full, @Nullable GlobalTransaction summary) {
+        return full instanceof Finished before
                 && summary instanceof Finished after
                 && after.decision() == before.decision()
                 && after.completedAt().equals(before.completedAt())
@@ -228,46 +228,46 @@ public record TransactionTable(
     }
 
     /** Returns when the retention of a whole block starts, by the same rule as for one transaction. */
-    LogTime retentionOf(SummaryBlock block) {
-        LogTime ended =
+    LogTime retentionStart(SummaryBlock block) {
+        LogTime endedAt =
                 LogTime.max(new LogTime(block.lastCompletion()), block.last().createdAt());
-        return LogTime.max(ended, lostUntil.isBefore(block.first().createdAt()) ? LogTime.ZERO : lostUntil);
+        return LogTime.max(endedAt, lostUntil.isBefore(block.first().createdAt()) ? LogTime.ZERO : lostUntil);
     }
 
     /** A transaction's entry in each index, or null if it is not in that index. */
-    private record Places(
+    private record IndexKeys(
             @Nullable TransactionId unfinished,
-            @Nullable Due deadline,
-            @Nullable Due retained,
-            @Nullable Due presumed) {
-        static final Places NONE = new Places(null, null, null, null);
+            @Nullable DueEntry deadline,
+            @Nullable DueEntry retained,
+            @Nullable DueEntry presumedAborts) {
+        static final IndexKeys NONE = new IndexKeys(null, null, null, null);
     }
 
-    private Places placesOf(@Nullable GlobalTransaction transaction) {
+    private IndexKeys indexKeysOf(@Nullable GlobalTransaction transaction) {
         if (transaction == null) {
-            return Places.NONE;
+            return IndexKeys.NONE;
         }
-        Due retention = retentionOf(transaction);
+        DueEntry retention = retentionStart(transaction);
         return transaction instanceof Finished
-                ? new Places(null, null, retention, null)
-                : new Places(transaction.id(), deadlineOf(transaction), null, retention);
+                ? new IndexKeys(null, null, retention, null)
+                : new IndexKeys(transaction.id(), deadlineOf(transaction), null, retention);
     }
 
-    private static @Nullable Due deadlineOf(GlobalTransaction transaction) {
-        return transaction instanceof Active active ? new Due(active.deadline(), active.id()) : null;
+    private static @Nullable DueEntry deadlineOf(GlobalTransaction transaction) {
+        return transaction instanceof Active active ? new DueEntry(active.deadline(), active.id()) : null;
     }
 
     /**
-     * Returns when the retention starts: {@link #usualRetentionOf}, adjusted for a restore. For transactions from a
+     * Returns when the retention starts: {@link #defaultRetentionStart}, adjusted for a restore. For transactions from a
      * backup it starts at the restore, because no inquiry was possible in between. Their aborts are kept until they are
      * acknowledged, because a later inquiry would otherwise stay pending forever.
      */
-    private @Nullable Due retentionOf(GlobalTransaction transaction) {
-        Due due = usualRetentionOf(transaction);
-        if (due == null || !mayBeLost(transaction.id())) {
-            return due;
+    private @Nullable DueEntry retentionStart(GlobalTransaction transaction) {
+        DueEntry dueEntry = defaultRetentionStart(transaction);
+        if (dueEntry == null || !mayBeLost(transaction.id())) {
+            return dueEntry;
         }
-        return transaction instanceof Finished ? new Due(LogTime.max(due.at(), lostUntil), due.id()) : null;
+        return transaction instanceof Finished ? new DueEntry(LogTime.max(dueEntry.at(), lostUntil), dueEntry.id()) : null;
     }
 
     /**
@@ -276,18 +276,18 @@ public record TransactionTable(
      * returns abort, because the id is too old by then. The id's own timestamp counts too, because its creator's clock
      * may be ahead and a forgotten id must be too old to be decided again (I6).
      */
-    private static @Nullable Due usualRetentionOf(GlobalTransaction transaction) {
-        LogTime ended =
+    private static @Nullable DueEntry defaultRetentionStart(GlobalTransaction transaction) {
+        LogTime endedAt =
                 switch (transaction) {
                     case Active active -> null;
                     case Committing committing -> null;
                     case Aborting aborting -> aborting.decidedAt();
                     case Finished finished -> finished.completedAt();
                 };
-        if (ended == null || transaction.branches().anyResolved()) {
+        if (endedAt == null || transaction.branches().anyResolved()) {
             return null;
         }
         LogTime created = new LogTime(transaction.id().createdAtMillis());
-        return new Due(LogTime.max(ended, created), transaction.id());
+        return new DueEntry(LogTime.max(endedAt, created), transaction.id());
     }
 }

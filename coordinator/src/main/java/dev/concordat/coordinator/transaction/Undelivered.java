@@ -11,7 +11,7 @@ public sealed interface Undelivered extends Decided permits Committing, Aborting
      *
      * @param now the log time of the change
      */
-    Decided with(Branches changed, Timeline extended, LogTime now);
+    Decided with(Branches changed, Timeline newTimeline, LogTime now);
 
     /** Returns the outstanding deliveries, in branch order. */
     default List<Delivery> deliveries() {

@@ -7,7 +7,7 @@ import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.coordinator.web.request.FilterOrder;
 import dev.concordat.coordinator.web.request.NoContent;
-import dev.concordat.coordinator.web.request.ReadRequest;
+import dev.concordat.coordinator.web.request.BufferedRequest;
 import dev.concordat.coordinator.web.request.StrictJson;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class HotCallFilter extends OncePerRequestFilter {
 
     /** The complete lists of {@code Accept} headers that programs usually send. */
-    private static final Set<List<String>> USUAL_ACCEPT = Set.of(
+    private static final Set<List<String>> COMMON_ACCEPT = Set.of(
             List.of(),
             List.of("*/*"),
             List.of("application/json"),
@@ -57,12 +57,12 @@ final class HotCallFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        if (request instanceof ReadRequest read && isUsual(read)) {
+        if (request instanceof BufferedRequest buffered && hasCommonAccept(buffered)) {
             for (HotCall<?> call : calls) {
-                @Nullable String id = call.hasFormOf(read) ? call.idIn(request.getRequestURI()) : null;
+                @Nullable String id = call.matches(buffered) ? call.extractId(request.getRequestURI()) : null;
                 if (id != null
-                        && Callers.of(request).hasAny(call.roles().toArray(Role[]::new))
-                        && answer(call, id, read, response)) {
+                        && Callers.of(request).hasAnyRole(call.roles().toArray(Role[]::new))
+                        && tryServe(call, id, buffered, response)) {
                     return;
                 }
             }
@@ -70,8 +70,8 @@ final class HotCallFilter extends OncePerRequestFilter {
         chain.doFilter(request, response);
     }
 
-    private static boolean isUsual(ReadRequest request) {
-        return USUAL_ACCEPT.contains(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)));
+    private static boolean hasCommonAccept(BufferedRequest request) {
+        return COMMON_ACCEPT.contains(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)));
     }
 
     /**
@@ -79,7 +79,7 @@ final class HotCallFilter extends OncePerRequestFilter {
      *
      * @return false if nothing was done because the body cannot be parsed
      */
-    private <B> boolean answer(HotCall<B> call, String id, ReadRequest request, HttpServletResponse response)
+    private <B> boolean tryServe(HotCall<B> call, String id, BufferedRequest request, HttpServletResponse response)
             throws IOException {
         B body;
         try {
@@ -90,21 +90,21 @@ final class HotCallFilter extends OncePerRequestFilter {
             return false;
         }
         ServerHttpObservationFilter.findObservationContext(request)
-                .ifPresent(observed -> observed.setPathPattern(call.path()));
-        byte[] view;
+                .ifPresent(context -> context.setPathPattern(call.path()));
+        byte[] responseBody;
         try {
-            Object result = call.answer().to(id, body, request);
+            Object result = call.handler().handle(id, body, request);
             if (result instanceof NoContent) {
                 response.setStatus(HttpServletResponse.SC_NO_CONTENT);
                 return true;
             }
-            view = mapper.writeValueAsBytes(result);
+            responseBody = mapper.writeValueAsBytes(result);
         } catch (RuntimeException failure) {
             problems.write(ProblemAdvice.problemOf(failure), request, response);
             return true;
         }
         response.setContentType(MediaType.APPLICATION_JSON_VALUE);
-        response.getOutputStream().write(view);
+        response.getOutputStream().write(responseBody);
         return true;
     }
 }

@@ -30,7 +30,7 @@ final class LeaderFilter extends OncePerRequestFilter {
     /**
      * How long the leader's URL is cached: less than an election takes. A lookup costs more than writing the header.
      */
-    static final long AGE = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long CACHE_TTL = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderFilter.class);
 
@@ -38,7 +38,7 @@ final class LeaderFilter extends OncePerRequestFilter {
     private final LongSupplier nanos;
     private volatile Hint hint;
 
-    private record Hint(@Nullable String leader, long since) {}
+    private record Hint(@Nullable String leader, long cachedAt) {}
 
     @Autowired
     LeaderFilter(Coordinator coordinator) {
@@ -48,15 +48,15 @@ final class LeaderFilter extends OncePerRequestFilter {
     LeaderFilter(Supplier<@Nullable String> otherLeader, LongSupplier nanos) {
         this.otherLeader = otherLeader;
         this.nanos = nanos;
-        this.hint = new Hint(null, nanos.getAsLong() - AGE);
+        this.hint = new Hint(null, nanos.getAsLong() - CACHE_TTL);
     }
 
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
         String path = request.getServletPath();
-        boolean writes =
+        boolean isWrite =
                 request.getMethod().equals("POST") || (!request.getMethod().equals("GET") && path.contains("/lock"));
-        return !writes || !path.startsWith("/v1/");
+        return !isWrite || !path.startsWith("/v1/");
     }
 
     @Override
@@ -70,21 +70,21 @@ final class LeaderFilter extends OncePerRequestFilter {
     }
 
     private @Nullable String leader() {
-        Hint known = hint;
+        Hint cached = hint;
         long now = nanos.getAsLong();
-        if (now - known.since() >= AGE) {
-            known = new Hint(look(), now);
-            hint = known;
+        if (now - cached.cachedAt() >= CACHE_TTL) {
+            cached = new Hint(findLeader(), now);
+            hint = cached;
         }
-        return known.leader();
+        return cached.leader();
     }
 
     /** Looks up the leader. This can fail while the node shuts down, and a hint must not fail a request. */
-    private @Nullable String look() {
+    private @Nullable String findLeader() {
         try {
             return otherLeader.get();
-        } catch (RuntimeException unknown) {
-            LOGGER.debug("Could not determine the leader", unknown);
+        } catch (RuntimeException failure) {
+            LOGGER.debug("Could not determine the leader", failure);
             return null;
         }
     }

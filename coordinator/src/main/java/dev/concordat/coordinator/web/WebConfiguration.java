@@ -80,7 +80,7 @@ class WebConfiguration implements WebMvcConfigurer {
     /** Writes instants with exactly three fractional digits, so that they can be compared as strings. */
     private static final class MillisecondSerializer extends StdSerializer<Instant> {
 
-        private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern(
+        private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
                         "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
                 .withZone(ZoneOffset.UTC);
 
@@ -88,9 +88,9 @@ class WebConfiguration implements WebMvcConfigurer {
          * The last formatted instant. Responses written together mostly share their instants, and formatting one takes
          * as long as the rest of a response.
          */
-        private volatile Written last = new Written(Instant.EPOCH, FORM.format(Instant.EPOCH));
+        private volatile FormattedInstant last = new FormattedInstant(Instant.EPOCH, FORMAT.format(Instant.EPOCH));
 
-        private record Written(Instant instant, String text) {}
+        private record FormattedInstant(Instant instant, String text) {}
 
         MillisecondSerializer() {
             super(Instant.class);
@@ -98,12 +98,12 @@ class WebConfiguration implements WebMvcConfigurer {
 
         @Override
         public void serialize(Instant value, JsonGenerator generator, SerializationContext context) {
-            Written written = last;
-            if (!written.instant().equals(value)) {
-                written = new Written(value, FORM.format(value));
-                last = written;
+            FormattedInstant formatted = last;
+            if (!formatted.instant().equals(value)) {
+                formatted = new FormattedInstant(value, FORMAT.format(value));
+                last = formatted;
             }
-            generator.writeString(written.text());
+            generator.writeString(formatted.text());
         }
     }
 }

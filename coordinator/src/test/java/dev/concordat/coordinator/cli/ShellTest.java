@@ -19,9 +19,9 @@ class ShellTest {
     private static final String ID = "01M7Z66XP0TCR9DVA21MSKNSQF";
 
     /** The exit code and output of a command. */
-    private record Ended(int code, String out, String err) {}
+    private record CommandResult(int code, String out, String err) {}
 
-    private static Ended run(Map<String, String> environment, String... words) {
+    private static CommandResult run(Map<String, String> environment, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = Shell.run(
@@ -29,17 +29,17 @@ class ShellTest {
                 environment,
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    private static Ended run(String line) {
+    private static CommandResult run(String line) {
         return run(Map.of(), line.split(" "));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"help", "--help", "-h"})
     void helpListsEveryCommand(String word) {
-        Ended help = run(word);
+        CommandResult help = run(word);
 
         assertThat(help.code()).isZero();
         for (String command :
@@ -72,7 +72,7 @@ class ShellTest {
             status hunter2=                                  | There is no argument hunter2.
             """)
     void reportsAnInvalidCommandInOneLine(String line, String reason) {
-        Ended refused = run(line);
+        CommandResult refused = run(line);
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.out()).isEmpty();
@@ -81,7 +81,7 @@ class ShellTest {
 
     @Test
     void namesTheUnreachableCoordinator() {
-        Ended refused = run("status --coordinator=" + ClosedPort.URL);
+        CommandResult refused = run("status --coordinator=" + ClosedPort.URL);
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err().lines())
@@ -92,7 +92,7 @@ class ShellTest {
 
     @Test
     void rejectsThePlaceholderOfACopiedCommandAsReason() {
-        Ended refused = run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON);
+        CommandResult refused = run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON_PLACEHOLDER);
 
         assertThat(refused.err()).contains("--reason is blank");
     }

@@ -96,10 +96,10 @@ class TransactionTextTest {
         TransactionView before = view("committing", "commit", branch("b", "prepared", "gone"));
         BranchView later = new BranchView("b", "bank-b", "prepared", "prepared", 8, "gone", null, null);
 
-        assertThat(RetryCommand.isUnderWay(before, before)).isTrue();
-        assertThat(RetryCommand.isUnderWay(before, view("committing", "commit", later)))
+        assertThat(RetryCommand.isInFlight(before, before)).isTrue();
+        assertThat(RetryCommand.isInFlight(before, view("committing", "commit", later)))
                 .isFalse();
-        assertThat(RetryCommand.isUnderWay(before, view("committing", "commit", branch("b", "hazard", null))))
+        assertThat(RetryCommand.isInFlight(before, view("committing", "commit", branch("b", "hazard", null))))
                 .isFalse();
     }
 
@@ -107,9 +107,9 @@ class TransactionTextTest {
     void warnsWhenAResolutionContradictsTheDecision() {
         TransactionView view = view("committing", "commit", branch("b", "hazard", null));
 
-        assertThat(ResolveCommand.meaning(view, view.branches().getFirst(), "aborted"))
+        assertThat(ResolveCommand.describeConsequences(view, view.branches().getFirst(), "aborted"))
                 .contains("contradicts the decision");
-        assertThat(ResolveCommand.meaning(view, view.branches().getFirst(), "committed"))
+        assertThat(ResolveCommand.describeConsequences(view, view.branches().getFirst(), "committed"))
                 .doesNotContain("contradicts");
     }
 
@@ -130,17 +130,17 @@ class TransactionTextTest {
                 List.of(),
                 null);
 
-        assertThat(Waiting.of(List.of(younger, older)))
+        assertThat(ParticipantBacklog.of(List.of(younger, older)))
                 .containsExactly(
-                        new Waiting("bank-b", 1, 1, CREATED.plusSeconds(1), ID, "x"),
-                        new Waiting("bank-a", 2, 0, CREATED.plusSeconds(1), ID, "gone"));
+                        new ParticipantBacklog("bank-b", 1, 1, CREATED.plusSeconds(1), ID, "x"),
+                        new ParticipantBacklog("bank-a", 2, 0, CREATED.plusSeconds(1), ID, "gone"));
     }
 
     @Test
     void formatsAgesWithOneUnit() {
         assertThat(List.of(81L, 119L, 120L, 7_199L, 7_200L, 172_800L))
-                .extracting(seconds -> Ages.text(Duration.ofSeconds(seconds)))
+                .extracting(seconds -> Ages.format(Duration.ofSeconds(seconds)))
                 .containsExactly("81 s", "119 s", "2 min", "119 min", "2 h", "2 d");
-        assertThat(Ages.text(Duration.ofSeconds(-5))).isEqualTo("0 s");
+        assertThat(Ages.format(Duration.ofSeconds(-5))).isEqualTo("0 s");
     }
 }

@@ -70,11 +70,11 @@ class ComposeFileTest {
                         StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
                         new SystemEnvironmentPropertySource("systemEnvironment", variables));
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-        ConcordatProperties bound = Binder.get(environment).bindOrCreate("concordat", ConcordatProperties.class);
-        NodeSettings settings = new SettingsReader(bound, host -> false).read("0.0.0.0", false);
+        ConcordatProperties limit = Binder.get(environment).bindOrCreate("concordat", ConcordatProperties.class);
+        NodeSettings settings = new SettingsReader(limit, host -> false).read("0.0.0.0", false);
         assertThat(settings.node()).isEqualTo(node);
         assertThat(settings.members()).hasSize(3);
-        assertThat(HistoryAddress.check(settings.cluster(), bound.history(), settings.dataDir())
+        assertThat(HistorySettingsValidator.check(settings.cluster(), limit.history(), settings.dataDir())
                         .url())
                 .isEqualTo("jdbc:postgresql://history:5432/history");
         assertThat(services).containsKey("history");

@@ -17,21 +17,21 @@ class DataDirectoryTest {
     @Test
     void directoryIsCreatedAndLockedUntilClosed() throws IOException {
         Path path = parent.resolve("a/b");
-        try (DataDirectory held = DataDirectory.hold(path)) {
+        try (DataDirectory held = DataDirectory.acquire(path)) {
             assertThat(held.path()).isDirectory();
-            assertThatThrownBy(() -> DataDirectory.hold(path))
-                    .isInstanceOf(ConfigurationFault.class)
+            assertThatThrownBy(() -> DataDirectory.acquire(path))
+                    .isInstanceOf(InvalidConfigurationException.class)
                     .hasMessageContaining("concordat.data-dir")
                     .hasMessageContaining("in use by another process");
         }
-        DataDirectory.hold(path).close();
+        DataDirectory.acquire(path).close();
     }
 
     @Test
     void rejectsAFileInPlaceOfTheDirectory() throws IOException {
         Path file = Files.createFile(parent.resolve("file"));
-        assertThatThrownBy(() -> DataDirectory.hold(file.resolve("below")))
-                .isInstanceOf(ConfigurationFault.class)
+        assertThatThrownBy(() -> DataDirectory.acquire(file.resolve("below")))
+                .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining("cannot be created or written");
     }
 }

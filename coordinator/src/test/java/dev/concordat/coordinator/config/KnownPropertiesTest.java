@@ -31,7 +31,7 @@ class KnownPropertiesTest {
     @ValueSource(strings = {"--json", "--port=8701", "--data-dir=x", "--server", "--raft.members=x", "--token=hunter2"})
     void rejectsAnUnknownOption(String option) {
         assertThatThrownBy(() -> check(Map.of(), option))
-                .isInstanceOf(ConfigurationFault.class)
+                .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageStartingWith(option.replaceAll("=.*", "") + ": a node has no such option")
                 .hasMessageNotContaining("hunter2");
     }

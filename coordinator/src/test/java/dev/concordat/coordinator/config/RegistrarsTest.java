@@ -35,7 +35,7 @@ class RegistrarsTest {
         DiscoveryProperties properties = new Binder(source).bindOrCreate("d", DiscoveryProperties.class);
 
         assertThatThrownBy(() -> new Registrars(properties, new DefaultSslBundleRegistry()).create())
-                .isInstanceOf(ConfigurationFault.class)
+                .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageStartingWith("concordat.discovery." + property + ":")
                 .hasMessageNotContaining("hunter2");
     }

@@ -35,10 +35,10 @@ class SettingsReaderTest {
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         environment.getPropertySources().addFirst(new MapPropertySource("test", new HashMap<>(properties)));
         new KnownProperties().check(environment);
-        ConcordatProperties bound = Binder.get(environment, new SettingValues(BindHandler.DEFAULT, environment))
+        ConcordatProperties limit = Binder.get(environment, new SettingValues(BindHandler.DEFAULT, environment))
                 .bindOrCreate("concordat", ConcordatProperties.class);
         Loopback loopback = host -> host.startsWith("127.") || host.equals("localhost");
-        return new SettingsReader(bound, loopback)
+        return new SettingsReader(limit, loopback)
                 .read(
                         properties.getOrDefault("server.address", "127.0.0.1"),
                         properties.containsKey("server.ssl.client-auth"));
@@ -51,7 +51,7 @@ class SettingsReaderTest {
         assertThat(settings.members()).hasSize(1);
         assertThat(settings.policy().maxLifetime()).isEqualTo(Duration.ofHours(1));
         assertThat(settings.dataDir()).isAbsolute().endsWithRaw(Path.of("concordat-data"));
-        assertThat(settings.accessRules().callerOf(Credentials.of(null, null, "127.0.0.1")))
+        assertThat(settings.accessRules().authenticate(Credentials.of(null, null, "127.0.0.1")))
                 .isNotNull();
     }
 
@@ -95,7 +95,7 @@ class SettingsReaderTest {
                 read(Map.of("concordat.security.token", "a-long-secret ", "concordat.max-lifetime", "2h "));
 
         assertThat(settings.policy().maxLifetime()).isEqualTo(Duration.ofHours(2));
-        assertThat(settings.accessRules().callerOf(new Credentials("a-long-secret", null, "127.0.0.1")))
+        assertThat(settings.accessRules().authenticate(new Credentials("a-long-secret", null, "127.0.0.1")))
                 .isNotNull();
     }
 
@@ -143,9 +143,9 @@ class SettingsReaderTest {
                 "server.address", "0.0.0.0",
                 "server.ssl.client-auth", "want",
                 "concordat.security.certificates.operators", "ann"));
-        assertThat(settings.accessRules().callerOf(new Credentials(null, "ann", "10.0.0.1")))
+        assertThat(settings.accessRules().authenticate(new Credentials(null, "ann", "10.0.0.1")))
                 .matches(Caller::isOperator);
-        assertThat(settings.accessRules().callerOf(new Credentials(null, null, "10.0.0.1")))
+        assertThat(settings.accessRules().authenticate(new Credentials(null, null, "10.0.0.1")))
                 .isNull();
     }
 
@@ -154,13 +154,13 @@ class SettingsReaderTest {
         Path tokens = Files.writeString(directory.resolve("tokens"), "shop client token-of-shop-1234");
         assertThat(read(Map.of("server.address", "0.0.0.0", "concordat.security.token-file", tokens.toString()))
                         .accessRules()
-                        .callerOf(new Credentials("token-of-shop-1234", null, "10.0.0.1")))
+                        .authenticate(new Credentials("token-of-shop-1234", null, "10.0.0.1")))
                 .isEqualTo(Caller.named("shop", Set.of(Role.CLIENT)));
     }
 
     @Test
     void authorizationServerAllowsANonLoopbackApiAddress() {
-        assertThat(read(jwt("server.address", "0.0.0.0")).accessRules().asksWhoItIs())
+        assertThat(read(jwt("server.address", "0.0.0.0")).accessRules().requiresAuthentication())
                 .isTrue();
     }
 
@@ -280,7 +280,7 @@ class SettingsReaderTest {
     @MethodSource("faults")
     void errorIsOneParagraphThatNamesTheProperty(Fault fault) {
         assertThatThrownBy(() -> read(fault.properties()))
-                .isInstanceOf(ConfigurationFault.class)
+                .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining(fault.named())
                 .message()
                 .doesNotContain("\n")

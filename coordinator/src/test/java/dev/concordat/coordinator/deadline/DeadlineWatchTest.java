@@ -27,33 +27,33 @@ class DeadlineWatchTest {
     private static final TransactionId ID = TransactionId.of(START, new byte[TransactionId.RANDOM_BYTES]);
 
     private final List<Command> submitted = new ArrayList<>();
-    private final List<CompletableFuture<Reply>> answers = new ArrayList<>();
+    private final List<CompletableFuture<Reply>> responses = new ArrayList<>();
     private long now = START;
     private final Proposer proposer = command -> {
         submitted.add(command);
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
-        answers.add(answer);
-        return answer;
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        responses.add(response);
+        return response;
     };
     private final DeadlineWatch watch = new DeadlineWatch(
             proposer, () -> Instant.ofEpochMilli(now), () -> now * 1_000_000, DeadlineSettings.DEFAULT);
     private CoordinatorState state = CoordinatorState.empty();
 
     @BeforeEach
-    void oneIsActive() {
+    void beginTransaction() {
         state = Protocol.apply(state, new Command.Begin(ID, null, Duration.ofSeconds(1)), new LogTime(START))
                 .state();
     }
 
     @Test
     void doesNotRepeatAnExpiryProposalThatIsInFlight() {
-        watch.leading(state);
-        watch.look();
+        watch.onLeaderReady(state);
+        watch.check();
         assertThat(submitted).isEmpty();
 
         now += 1_001;
-        watch.look();
-        watch.look();
+        watch.check();
+        watch.check();
 
         assertThat(submitted).containsExactly(new Command.AbortIfExpired(ID));
     }
@@ -61,7 +61,7 @@ class DeadlineWatchTest {
     @Test
     void retriesAProposalWhoseSubmissionRanOutOfMemory() {
         AtomicInteger attempts = new AtomicInteger();
-        DeadlineWatch unlucky = new DeadlineWatch(
+        DeadlineWatch failing = new DeadlineWatch(
                 command -> {
                     if (attempts.incrementAndGet() == 1) {
                         throw new OutOfMemoryError("a test's");
@@ -71,26 +71,26 @@ class DeadlineWatchTest {
                 () -> Instant.ofEpochMilli(now),
                 () -> now * 1_000_000,
                 DeadlineSettings.DEFAULT);
-        unlucky.leading(state);
+        failing.onLeaderReady(state);
         now += 1_001;
 
-        assertThatThrownBy(unlucky::look).isInstanceOf(OutOfMemoryError.class);
-        unlucky.look();
+        assertThatThrownBy(failing::check).isInstanceOf(OutOfMemoryError.class);
+        failing.check();
 
         assertThat(submitted).containsExactly(new Command.AbortIfExpired(ID));
     }
 
     @Test
     void tickerSurvivesAnErrorInItsAction() {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger checks = new AtomicInteger();
         try (Ticker ticker = new Ticker(
                 () -> {
-                    if (looks.incrementAndGet() == 1) {
+                    if (checks.incrementAndGet() == 1) {
                         throw new NoClassDefFoundError("a test's");
                     }
                 },
                 Duration.ofMillis(1))) {
-            await().atMost(Duration.ofSeconds(20)).until(() -> looks.get() > 2);
+            await().atMost(Duration.ofSeconds(20)).until(() -> checks.get() > 2);
 
             assertThat(ticker).isNotNull();
         }
@@ -98,42 +98,42 @@ class DeadlineWatchTest {
 
     @Test
     void retriesAFailedProposal() {
-        watch.leading(state);
+        watch.onLeaderReady(state);
         now += 1_001;
-        watch.look();
+        watch.check();
 
-        answers.getFirst().completeExceptionally(new UnavailableException("no leader", null));
-        watch.look();
+        responses.getFirst().completeExceptionally(new UnavailableException("no leader", null));
+        watch.check();
 
         assertThat(submitted).hasSize(2);
     }
 
     @Test
     void aFollowerProposesNothing() {
-        watch.leading(state);
-        watch.notLeading();
+        watch.onLeaderReady(state);
+        watch.onNotLeader();
         now += 60_000;
 
-        watch.look();
+        watch.check();
 
         assertThat(submitted).isEmpty();
     }
 
     @Test
     void anIdleLogIsAdvancedWithOneEntryAtATime() {
-        watch.leading(CoordinatorState.empty());
+        watch.onLeaderReady(CoordinatorState.empty());
         now += 1_999;
-        watch.look();
+        watch.check();
         assertThat(submitted).isEmpty();
 
         now += 1;
-        watch.look();
-        watch.look();
+        watch.check();
+        watch.check();
         assertThat(submitted).containsExactly(new Command.AdvanceTime());
 
-        answers.getFirst().complete(new Reply.Noted());
-        watch.applied(List.of(), CoordinatorState.empty());
-        watch.look();
+        responses.getFirst().complete(new Reply.NoResult());
+        watch.onApplied(List.of(), CoordinatorState.empty());
+        watch.check();
         assertThat(submitted).hasSize(1);
     }
 }

@@ -25,7 +25,7 @@ public final class SteppedDeadlines {
         return watch.isIdle();
     }
 
-    public void look() {
-        watch.look();
+    public void check() {
+        watch.check();
     }
 }

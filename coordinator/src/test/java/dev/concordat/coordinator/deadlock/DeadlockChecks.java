@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.deadlock;
 
-import dev.concordat.coordinator.transaction.Violated;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.protocol.TransactionId;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -31,7 +31,7 @@ final class DeadlockChecks {
                 cycles.stream().collect(Collectors.toMap(cycle -> cycle, cycle -> before.getOrDefault(cycle, now)));
         existingSince.forEach((cycle, since) -> {
             if (now - Math.max(since, calmSince) > LONGEST_CYCLE) {
-                throw new Violated("L9: the cycle " + cycle + " is not broken");
+                throw new PropertyViolation("L9: the cycle " + cycle + " is not broken");
             }
         });
     }
@@ -53,7 +53,7 @@ final class DeadlockChecks {
                 && existed.stream()
                         .noneMatch(cycle -> Collections.max(cycle).equals(victim)
                                 && cycle.stream().noneMatch(isDecided))) {
-            throw new Violated("S27: " + victim + " is the youngest of no undecided cycle among " + existed);
+            throw new PropertyViolation("S27: " + victim + " is the youngest of no undecided cycle among " + existed);
         }
     }
 

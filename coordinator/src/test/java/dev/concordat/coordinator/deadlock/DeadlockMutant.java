@@ -5,9 +5,9 @@ enum DeadlockMutant {
     /** Reports carry no receipt, so a duplicate confirms its original. */
     TRUSTS_THE_ORDER_OF_ARRIVAL("S27", 7914),
     /** Each report is taken as observed at its arrival. */
-    CONFIRMS_AT_FIRST_SIGHT("S27", 872),
+    CONFIRMS_ON_FIRST_REPORT("S27", 872),
     /** An edge leads to the previous waiter instead of the holder. */
-    POINTS_AT_THE_NEIGHBOUR("S27", 1),
+    POINTS_AT_PREVIOUS_WAITER("S27", 1),
     /** The detector does not see the decisions in the log. */
     KEEPS_DECIDED_TRANSACTIONS("S27", 206),
     /** The reports do not name the cluster of a transaction. */

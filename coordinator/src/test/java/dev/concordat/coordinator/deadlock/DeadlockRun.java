@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.deadlock;
 
-import dev.concordat.coordinator.deadlock.Contender.Claim;
+import dev.concordat.coordinator.deadlock.ContendingTransaction.RowLock;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Decided;
@@ -10,7 +10,7 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LockTable;
 import dev.concordat.coordinator.transaction.LockWaiter;
 import dev.concordat.coordinator.transaction.Oracle;
-import dev.concordat.coordinator.transaction.Violated;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.LockName;
@@ -50,7 +50,7 @@ final class DeadlockRun {
 
     private final DeadlockChecks checks = new DeadlockChecks();
     private final List<SimulatedDatabase> databases;
-    private final List<Contender> running = new ArrayList<>();
+    private final List<ContendingTransaction> running = new ArrayList<>();
     private final TreeMap<Long, List<Runnable>> messages = new TreeMap<>();
     private final SimulatedLeader leader;
     private long now;
@@ -66,7 +66,7 @@ final class DeadlockRun {
         this.leader = new SimulatedLeader(() -> now, mutant, () -> isFault(8), this::chosen);
     }
 
-    /** Runs one seed and returns the number of checked victims. Throws {@link Violated} if a rule is broken. */
+    /** Runs one seed and returns the number of checked victims. Throws {@link PropertyViolation} if a rule is broken. */
     static int run(long seed, @Nullable DeadlockMutant mutant) {
         DeadlockRun run = new DeadlockRun(seed, mutant);
         while (run.now < FAULTS_END || !run.running.isEmpty()) {
@@ -80,7 +80,7 @@ final class DeadlockRun {
         now += TICK;
         if (running.size() < 5 && isFault(4)) {
             TransactionId id = TransactionId.of(SimulatedLeader.START + now, new byte[TransactionId.RANDOM_BYTES]);
-            running.add(new Contender(id, random.nextInt(4) == 0, random.nextInt(2, 5), now));
+            running.add(new ContendingTransaction(id, random.nextInt(4) == 0, random.nextInt(2, 5), now));
         }
         if (isFault(80)) {
             leader.elect(random.nextLong(600));
@@ -102,8 +102,8 @@ final class DeadlockRun {
         return now < FAULTS_END && random.nextInt(oneIn) == 0;
     }
 
-    private void advance(Contender contender) {
-        Claim blocked = contender.blocked;
+    private void advance(ContendingTransaction contender) {
+        RowLock blocked = contender.blocked;
         if (blocked != null) {
             blocked.granted = database(blocked).holder(blocked).equals(blocked);
             if (blocked.granted) {
@@ -119,7 +119,7 @@ final class DeadlockRun {
         finishBranches(contender);
     }
 
-    private void work(Contender contender) {
+    private void work(ContendingTransaction contender) {
         if (contender.locking != null) {
             Command.Locking request = contender.locking;
             if (!leader.state(false).locks().isWaiting(request.request())) {
@@ -134,7 +134,7 @@ final class DeadlockRun {
         }
     }
 
-    private void acquire(Contender contender) {
+    private void acquire(ContendingTransaction contender) {
         if (!contender.foreign && random.nextInt(4) == 0) {
             Command.Locking request = new Command.Locking(
                     ++numbers,
@@ -147,7 +147,7 @@ final class DeadlockRun {
             return;
         }
         long timeout = random.nextInt(3) == 0 ? now + random.nextLong(300, 900) : Long.MAX_VALUE;
-        Claim claim = new Claim(
+        RowLock rowLock = new RowLock(
                 contender,
                 random.nextInt(databases.size()),
                 random.nextInt(SimulatedDatabase.ROWS),
@@ -155,21 +155,21 @@ final class DeadlockRun {
                 random.nextInt(3) == 0,
                 now,
                 timeout);
-        if (contender.claims.stream().noneMatch(own -> own.database == claim.database && own.row == claim.row)) {
-            database(claim).add(claim);
-            contender.blocked = claim;
+        if (contender.claims.stream().noneMatch(own -> own.database == rowLock.database && own.row == rowLock.row)) {
+            database(rowLock).add(rowLock);
+            contender.blocked = rowLock;
         }
     }
 
-    private void stopWaiting(Claim claim) {
-        database(claim).remove(claim);
-        claim.owner.blocked = null;
+    private void stopWaiting(RowLock rowLock) {
+        database(rowLock).remove(rowLock);
+        rowLock.owner.blocked = null;
     }
 
-    private void decide(Contender contender) {
+    private void decide(ContendingTransaction contender) {
         if (contender.result == null) {
             List<BranchSpec> branches =
-                    contender.claims.stream().map(Claim::spec).toList();
+                    contender.claims.stream().map(RowLock::spec).toList();
             leader.apply(
                     contender.foreign,
                     contender.failed || branches.isEmpty()
@@ -180,48 +180,48 @@ final class DeadlockRun {
     }
 
     /** Delivers the decision after a random time. An open local transaction ends only after its owner's work. */
-    private void finishBranches(Contender contender) {
+    private void finishBranches(ContendingTransaction contender) {
         Decision decision = decision(contender);
         if (decision == null || !leader.exists() || random.nextInt(3) > 0) {
             return;
         }
-        for (Claim claim : contender.claims) {
-            if (!claim.open || contender.result != null) {
-                finish(claim, decision);
+        for (RowLock rowLock : contender.claims) {
+            if (!rowLock.open || contender.result != null) {
+                finish(rowLock, decision);
                 leader.apply(
                         contender.foreign,
-                        new Command.Acknowledge(contender.id, claim.spec().branch()));
+                        new Command.Acknowledge(contender.id, rowLock.spec().branch()));
             }
         }
         if (contender.result != null) {
             Oracle.require(
-                    contender.claims.stream().allMatch(claim -> claim.outcome == contender.result),
+                    contender.claims.stream().allMatch(rowLock -> rowLock.outcome == contender.result),
                     "S1: a branch contradicts the decision that the initiator received");
             running.remove(contender);
         }
     }
 
-    private void finish(Claim claim, Decision outcome) {
-        if (claim.outcome == null) {
-            claim.outcome = outcome;
-            database(claim).remove(claim);
+    private void finish(RowLock rowLock, Decision outcome) {
+        if (rowLock.outcome == null) {
+            rowLock.outcome = outcome;
+            database(rowLock).remove(rowLock);
         }
     }
 
-    private @Nullable Decision decision(Contender contender) {
+    private @Nullable Decision decision(ContendingTransaction contender) {
         return leader.state(contender.foreign).table().find(contender.id) instanceof Decided decided
                 ? decided.decision()
                 : null;
     }
 
-    private SimulatedDatabase database(Claim claim) {
-        return databases.get(claim.database);
+    private SimulatedDatabase database(RowLock rowLock) {
+        return databases.get(rowLock.database);
     }
 
     private Map<TransactionId, Set<TransactionId>> waits() {
         Map<TransactionId, Set<TransactionId>> waits = new TreeMap<>();
-        for (Contender contender : running) {
-            Claim blocked = contender.blocked;
+        for (ContendingTransaction contender : running) {
+            RowLock blocked = contender.blocked;
             if (blocked != null && !database(blocked).holder(blocked).equals(blocked)) {
                 waits.put(contender.id, Set.of(database(blocked).holder(blocked).owner.id));
             }
@@ -273,13 +273,13 @@ final class DeadlockRun {
         }
     }
 
-    private void cancel(Claim statement) {
+    private void cancel(RowLock statement) {
         if (statement.equals(statement.owner.blocked)) {
             stopWaiting(statement);
             statement.owner.failed = true;
         }
         if (mutant == DeadlockMutant.ROLLS_BACK_WITHOUT_A_DECISION) {
-            statement.owner.claims.forEach(claim -> finish(claim, Decision.ABORT));
+            statement.owner.claims.forEach(rowLock -> finish(rowLock, Decision.ABORT));
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import dev.concordat.coordinator.transaction.Violated;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -66,7 +66,7 @@ class DeadlockRunTest {
         try {
             DeadlockRun.run(seed, mutant);
             return false;
-        } catch (Violated violation) {
+        } catch (PropertyViolation violation) {
             return violation.property().equals(mutant.violates());
         }
     }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.deadlock;
 
-import dev.concordat.coordinator.deadlock.Contender.Claim;
+import dev.concordat.coordinator.deadlock.ContendingTransaction.RowLock;
 import dev.concordat.protocol.DeadlockView;
 import dev.concordat.protocol.WaitsRequest;
 import java.util.ArrayList;
@@ -20,35 +20,35 @@ final class SimulatedDatabase {
     private final @Nullable DeadlockMutant mutant;
 
     /** The claims on all rows in order of arrival. The first one on a row holds it. */
-    private final List<Claim> claims = new ArrayList<>();
+    private final List<RowLock> claims = new ArrayList<>();
 
     private String receipt = WaitsRequest.NO_RECEIPT;
     private @Nullable Report awaited;
     private boolean skipsHolds;
 
     /** A report, with the statements that were slow when it was observed. */
-    record Report(WaitsRequest request, List<Claim> slow, long sent) {}
+    record Report(WaitsRequest request, List<RowLock> slow, long sent) {}
 
     SimulatedDatabase(int number, @Nullable DeadlockMutant mutant) {
         this.name = "db" + number;
         this.mutant = mutant;
     }
 
-    void add(Claim claim) {
-        claims.add(claim);
+    void add(RowLock rowLock) {
+        claims.add(rowLock);
     }
 
-    void remove(Claim claim) {
-        claims.remove(claim);
+    void remove(RowLock rowLock) {
+        claims.remove(rowLock);
     }
 
     /** Returns the claim that holds the row of the given one. */
-    Claim holder(Claim claim) {
-        return queue(claim).getFirst();
+    RowLock holder(RowLock rowLock) {
+        return queue(rowLock).getFirst();
     }
 
-    private List<Claim> queue(Claim claim) {
-        return claims.stream().filter(other -> other.row == claim.row).toList();
+    private List<RowLock> queue(RowLock rowLock) {
+        return claims.stream().filter(other -> other.row == rowLock.row).toList();
     }
 
     /** Returns the next report, unless there is nothing to report or a response is outstanding. */
@@ -59,13 +59,13 @@ final class SimulatedDatabase {
         if (awaited != null) {
             receipt = WaitsRequest.NO_RECEIPT;
         }
-        List<Claim> old =
-                claims.stream().filter(claim -> now - claim.since >= SLOW).toList();
-        List<Claim> slow =
-                old.stream().filter(claim -> !holder(claim).equals(claim)).toList();
+        List<RowLock> old =
+                claims.stream().filter(rowLock -> now - rowLock.since >= SLOW).toList();
+        List<RowLock> slow =
+                old.stream().filter(rowLock -> !holder(rowLock).equals(rowLock)).toList();
         List<WaitsRequest.Hold> holds = old.stream()
-                .filter(claim -> (claim.open || !claim.granted) && mutant != DeadlockMutant.OMITS_HOLDS)
-                .map(claim -> new WaitsRequest.Hold(claim.owner.id.value(), name, claim.number))
+                .filter(rowLock -> (rowLock.open || !rowLock.granted) && mutant != DeadlockMutant.OMITS_HOLDS)
+                .map(rowLock -> new WaitsRequest.Hold(rowLock.owner.id.value(), name, rowLock.number))
                 .toList();
         skipsHolds = !skipsHolds;
         String after = mutant == DeadlockMutant.TRUSTS_THE_ORDER_OF_ARRIVAL ? null : receipt;
@@ -79,23 +79,23 @@ final class SimulatedDatabase {
         return Optional.ofNullable(awaited);
     }
 
-    private WaitsRequest.Wait waitOf(Claim claim) {
-        List<Claim> queue = queue(claim);
-        Claim holder = queue.get(mutant == DeadlockMutant.POINTS_AT_THE_NEIGHBOUR ? queue.indexOf(claim) - 1 : 0);
+    private WaitsRequest.Wait waitOf(RowLock rowLock) {
+        List<RowLock> queue = queue(rowLock);
+        RowLock holder = queue.get(mutant == DeadlockMutant.POINTS_AT_PREVIOUS_WAITER ? queue.indexOf(rowLock) - 1 : 0);
         return new WaitsRequest.Wait(
-                claim.owner.id.value(),
-                Integer.toString(claim.number),
-                "w" + claim.number,
+                rowLock.owner.id.value(),
+                Integer.toString(rowLock.number),
+                "w" + rowLock.number,
                 holder.open || !holder.granted
                         ? new WaitsRequest.Holder(null, null, null, name, holder.number)
                         : new WaitsRequest.Holder(
                                 holder.owner.id.value(), Integer.toString(holder.number), name, null, null),
-                claim.owner.foreign && mutant != DeadlockMutant.DECIDES_FOR_ANOTHER_CLUSTER ? "other" : null,
-                "row " + claim.row);
+                rowLock.owner.foreign && mutant != DeadlockMutant.DECIDES_FOR_ANOTHER_CLUSTER ? "other" : null,
+                "row " + rowLock.row);
     }
 
     /** Returns the statements to cancel. Only the first response to the latest report counts. */
-    List<Claim> receive(Report report, DeadlockDetector.Findings response) {
+    List<RowLock> receive(Report report, DeadlockDetector.Findings response) {
         if (!report.equals(awaited)) {
             return List.of();
         }
@@ -104,7 +104,7 @@ final class SimulatedDatabase {
         List<String> victims =
                 response.deadlocks().stream().map(DeadlockView::victim).toList();
         return report.slow().stream()
-                .filter(claim -> victims.contains(claim.owner.id.value()))
+                .filter(rowLock -> victims.contains(rowLock.owner.id.value()))
                 .toList();
     }
 }

@@ -67,7 +67,7 @@ final class SimulatedLeader {
                 () -> TimeUnit.MILLISECONDS.toNanos(now.getAsLong()),
                 "term" + ++term,
                 false);
-        next.leading(home);
+        next.onLeaderReady(home);
         return next;
     }
 
@@ -118,7 +118,7 @@ final class SimulatedLeader {
         }
         try {
             DeadlockDetector.Findings found = detector.report(
-                    mutant == DeadlockMutant.CONFIRMS_AT_FIRST_SIGHT
+                    mutant == DeadlockMutant.CONFIRMS_ON_FIRST_REPORT
                             ? new WaitsRequest(
                                     report.participant(),
                                     report.instance(),

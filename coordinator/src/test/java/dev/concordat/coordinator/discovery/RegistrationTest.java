@@ -30,7 +30,7 @@ class RegistrationTest {
         volatile boolean down;
 
         @Override
-        public void ensure(ServiceEntry entry) throws IOException {
+        public void ensureRegistered(ServiceEntry entry) throws IOException {
             if (down) {
                 failures.incrementAndGet();
                 throw new IOException("down");

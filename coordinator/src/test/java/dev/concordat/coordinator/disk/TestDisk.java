@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
  */
 public final class TestDisk implements AutoCloseable {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final List<String> mountCommand;
@@ -70,7 +70,7 @@ public final class TestDisk implements AutoCloseable {
 
     /** Mounts the disk's contents again. No file on it may be open. */
     public void remount() {
-        Awaitility.await("unmounting").atMost(BOUND).until(() -> run("umount", directory.toString()) == 0);
+        Awaitility.await("unmounting").atMost(TIMEOUT).until(() -> run("umount", directory.toString()) == 0);
         if (!mount()) {
             throw new IllegalStateException("the disk could not be mounted again");
         }
@@ -99,7 +99,7 @@ public final class TestDisk implements AutoCloseable {
     private static int run(String... command) {
         try {
             Process process = start(command);
-            if (process.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS)) {
+            if (process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 return process.exitValue();
             }
             process.destroyForcibly();
@@ -123,7 +123,7 @@ public final class TestDisk implements AutoCloseable {
     /** Unmounts, waiting for open files to be closed. */
     @Override
     public void close() throws IOException {
-        Awaitility.await("unmounting").atMost(BOUND).until(() -> run("umount", directory.toString()) == 0);
+        Awaitility.await("unmounting").atMost(TIMEOUT).until(() -> run("umount", directory.toString()) == 0);
         try (Stream<Path> left = Files.walk(directory)) {
             for (Path path : left.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);

@@ -6,7 +6,7 @@ import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Resolution;
@@ -33,8 +33,8 @@ class DeliveryPlanTest {
 
     private final FakeCore core = new FakeCore();
     private final InstantSource clock = () -> Instant.ofEpochMilli(core.now);
-    private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, clock);
-    private final DeliveryPlan plan = new DeliveryPlan(DispatchSettings.DEFAULT, circuits, new Random(SEED));
+    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, clock);
+    private final DeliveryPlan plan = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(SEED));
 
     @BeforeEach
     void twoBanks() {
@@ -69,16 +69,16 @@ class DeliveryPlanTest {
             }
             loadAll();
 
-            assertThat(next()).extracting(call -> call.deliveries().size()).containsExactly(256);
-            losePatience();
-            assertThat(next()).extracting(call -> call.deliveries().size()).containsExactly(44);
+            assertThat(next()).extracting(deliveryCall -> deliveryCall.deliveries().size()).containsExactly(256);
+            advancePastBatchDelay();
+            assertThat(next()).extracting(deliveryCall -> deliveryCall.deliveries().size()).containsExactly(44);
         }
 
         @Test
         void batchesDeliveriesThatArriveDuringACall() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
-            Call first = only();
+            DeliveryCall first = only();
             core.commit(prepared("1", "bank-a"));
             core.commit(prepared("1", "bank-a"));
             loadAll();
@@ -98,7 +98,7 @@ class DeliveryPlanTest {
             core.commit(prepared("1", "bank-a"));
             loadAll();
 
-            assertThat(plan.wakeAt()).isEqualTo(core.now + TargetQueue.PATIENCE_MILLIS);
+            assertThat(plan.wakeAt()).isEqualTo(core.now + TargetQueue.LINGER_MILLIS);
             core.now = plan.wakeAt() - 1;
             assertThat(next()).isEmpty();
             core.now = plan.wakeAt();
@@ -126,12 +126,12 @@ class DeliveryPlanTest {
             }
             loadAll();
 
-            List<Call> calls = next();
-            losePatience();
+            List<DeliveryCall> calls = next();
+            advancePastBatchDelay();
             calls.addAll(next());
 
             assertThat(calls)
-                    .extracting(Call::verb, call -> call.deliveries().size())
+                    .extracting(DeliveryCall::verb, deliveryCall -> deliveryCall.deliveries().size())
                     .containsExactly(tuple(Verb.COMMIT, 5), tuple(Verb.ABORT, 5));
         }
 
@@ -146,9 +146,9 @@ class DeliveryPlanTest {
             TransactionId other = core.commit(prepared("1", "bank-b"));
             loadAll();
 
-            assertThat(next()).singleElement().satisfies(call -> {
-                assertThat(call.target().participant().value()).isEqualTo("bank-b");
-                assertThat(call.deliveries().getFirst().transaction()).isEqualTo(other);
+            assertThat(next()).singleElement().satisfies(deliveryCall -> {
+                assertThat(deliveryCall.target().participant().value()).isEqualTo("bank-b");
+                assertThat(deliveryCall.deliveries().getFirst().transaction()).isEqualTo(other);
             });
         }
 
@@ -157,7 +157,7 @@ class DeliveryPlanTest {
             core.commit(FakeCore.at("1", "bank-a", "http://localhost:9/x", Vote.PREPARED));
             loadAll();
 
-            assertThat(next()).extracting(Call::base).containsExactly("http://localhost:9/x");
+            assertThat(next()).extracting(DeliveryCall::baseUrl).containsExactly("http://localhost:9/x");
         }
 
         @Test
@@ -177,21 +177,21 @@ class DeliveryPlanTest {
     class Results {
 
         private TransactionId id = core.id();
-        private Call call = new Call(
-                new Target(new ParticipantName("x"), null),
+        private DeliveryCall deliveryCall = new DeliveryCall(
+                new CallTarget(new ParticipantName("x"), null),
                 "x",
                 List.of(new Delivery(id, new BranchId("1"), new ParticipantName("x"), null, null, Decision.COMMIT, 0)));
 
         @BeforeEach
-        void oneCallUnderWay() {
+        void startOneCall() {
             id = core.commit(prepared("1", "bank-a"));
             loadAll();
-            call = only();
+            deliveryCall = only();
         }
 
         @Test
         void doneResultIsAcknowledgedAndRemovedFromThePlan() {
-            finish(call, answer("done"));
+            finish(deliveryCall, response("done"));
 
             assertThat(core.submitted(Command.Acknowledge.class)).hasSize(1);
             assertThat(plan.size()).isZero();
@@ -201,18 +201,18 @@ class DeliveryPlanTest {
         @Test
         void redeliversAfterALostAcknowledgement() {
             core.available = false;
-            finish(call, answer("done"));
+            finish(deliveryCall, response("done"));
             core.available = true;
 
-            Call again = onlyAfterAWhile();
-            finish(again, answer("done"));
+            DeliveryCall repeated = onlyCallAfterDelay();
+            finish(repeated, response("done"));
 
             assertThat(plan.size()).isZero();
         }
 
         @Test
         void doesNotRedeliverAHazardUntilAnOperatorRetries() {
-            finish(call, answer("hazard"));
+            finish(deliveryCall, response("hazard"));
             core.now += 3_600_000;
             loadAll();
             assertThat(next()).isEmpty();
@@ -225,9 +225,9 @@ class DeliveryPlanTest {
 
         @Test
         void honoursAnOperatorRetryWhileTheHazardReportIsInFlight() {
-            List<DeliveryPlan.Report> onTheirWay = plan.ended(call, answer("hazard"), core.now);
-            plan.deliverNow(call.deliveries().getFirst(), core.now);
-            onTheirWay.forEach(DeliveryPlanTest.this::submit);
+            List<DeliveryPlan.Report> inFlight = plan.onCallCompleted(deliveryCall, response("hazard"), core.now);
+            plan.deliverNow(deliveryCall.deliveries().getFirst(), core.now);
+            inFlight.forEach(DeliveryPlanTest.this::submit);
             core.apply(new Command.Retry(id));
 
             assertThat(next()).hasSize(1);
@@ -235,7 +235,7 @@ class DeliveryPlanTest {
 
         @Test
         void retryIsReportedOnceWithTheNextAttempt() {
-            finish(call, answer("retry"));
+            finish(deliveryCall, response("retry"));
 
             assertThat(core.submitted(Command.ReportFailure.class))
                     .singleElement()
@@ -244,22 +244,22 @@ class DeliveryPlanTest {
                         assertThat(failure.nextAttemptAt().millis()).isBetween(START + 50, START + 100);
                     });
             assertThat(next()).isEmpty();
-            assertThat(onlyAfterAWhile().deliveries()).hasSize(1);
+            assertThat(onlyCallAfterDelay().deliveries()).hasSize(1);
         }
 
         @Test
         void missingUnknownOrContradictoryResultsAreFailures() {
             BranchResult other = new BranchResult(core.id().value(), "1", "done", null);
             BranchResult sibling = new BranchResult(id.value(), "2", "done", null);
-            finish(call, new CallResult.Answered(List.of(other, sibling)));
+            finish(deliveryCall, new CallResult.Answered(List.of(other, sibling)));
             assertThat(lastError()).isEqualTo("the answer has no result for this branch");
 
-            finish(onlyAfterAWhile(), answer("DONE"));
+            finish(onlyCallAfterDelay(), response("DONE"));
             assertThat(lastError()).startsWith("unknown result");
 
             BranchResult done = new BranchResult(id.value(), "1", "done", null);
             BranchResult retry = new BranchResult(id.value(), "1", "retry", null);
-            finish(onlyAfterAWhile(), new CallResult.Answered(List.of(done, retry)));
+            finish(onlyCallAfterDelay(), new CallResult.Answered(List.of(done, retry)));
             assertThat(lastError()).isEqualTo("the answer has no result for this branch");
 
             assertThat(core.submitted(Command.Acknowledge.class)).isEmpty();
@@ -277,9 +277,9 @@ class DeliveryPlanTest {
 
         @Test
         void stopsDeliveringToAResolvedBranch() {
-            finish(call, answer("retry"));
+            finish(deliveryCall, response("retry"));
             core.apply(new Command.Resolve(
-                    id, new BranchId("1"), new Resolution(Resolution.Found.COMMITTED, "gone", "me")));
+                    id, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "gone", "me")));
             core.now += 60_000;
 
             assertThat(next()).isEmpty();
@@ -288,7 +288,7 @@ class DeliveryPlanTest {
 
         @Test
         void aCompletedTransactionIsDropped() {
-            finish(call, answer("retry"));
+            finish(deliveryCall, response("retry"));
 
             plan.forget(id);
 
@@ -296,7 +296,7 @@ class DeliveryPlanTest {
             assertThat(plan.wakeAt()).isEqualTo(Long.MAX_VALUE);
         }
 
-        private CallResult answer(String word) {
+        private CallResult response(String word) {
             return new CallResult.Answered(List.of(new BranchResult(id.value(), "1", word, "text")));
         }
 
@@ -315,7 +315,7 @@ class DeliveryPlanTest {
 
             for (int failures = 1; failures < 100; failures++) {
                 long full = Math.min(30_000, 100L << Math.min(failures - 1, 20));
-                assertThat(backOff.millisAfter(failures)).isBetween(full / 2, full);
+                assertThat(backOff.delayMillis(failures)).isBetween(full / 2, full);
             }
         }
 
@@ -334,15 +334,15 @@ class DeliveryPlanTest {
             failUntilOpen();
             core.now += 1_100;
 
-            Call probe = only();
+            DeliveryCall probe = only();
             assertThat(probe.deliveries()).hasSize(8);
-            assertThat(circuits.of(new ParticipantName("bank-a"))).isEqualTo(Circuit.HALF_OPEN);
+            assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.HALF_OPEN);
             assertThat(next()).isEmpty();
 
             finish(probe, allDone(probe));
-            assertThat(circuits.of(new ParticipantName("bank-a"))).isEqualTo(Circuit.CLOSED);
-            List<Call> rest = next();
-            assertThat(rest.stream().mapToInt(call -> call.deliveries().size()).sum())
+            assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);
+            List<DeliveryCall> rest = next();
+            assertThat(rest.stream().mapToInt(deliveryCall -> deliveryCall.deliveries().size()).sum())
                     .isEqualTo(12);
         }
 
@@ -353,7 +353,7 @@ class DeliveryPlanTest {
             assertThat(next()).hasSize(1);
 
             plan.abandon();
-            DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuits, new Random(SEED));
+            DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(SEED));
             core.applied().outstanding().forEach(delivery -> successor.deliver(delivery, core.now));
 
             assertThat(successor.next(core.now, core.applied()).calls()).hasSize(1);
@@ -364,7 +364,7 @@ class DeliveryPlanTest {
             failUntilOpen();
 
             core.register("bank-a", "2", "http://localhost:3");
-            plan.instanceUp(new ParticipantName("bank-a"), core.now);
+            plan.onInstanceUp(new ParticipantName("bank-a"), core.now);
 
             assertThat(next()).hasSize(1);
         }
@@ -374,10 +374,10 @@ class DeliveryPlanTest {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             for (int i = 0; i < 20; i++) {
-                finish(onlyAfterAWhile(), new CallResult.Unusable("status 404"));
+                finish(onlyCallAfterDelay(), new CallResult.Unusable("status 404"));
             }
 
-            assertThat(circuits.of(new ParticipantName("bank-a"))).isEqualTo(Circuit.CLOSED);
+            assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);
         }
 
         @Test
@@ -386,7 +386,7 @@ class DeliveryPlanTest {
             core.now += 1_100;
             finish(only(), REFUSED);
             core.now += 5_000;
-            Call probe = only();
+            DeliveryCall probe = only();
 
             assertThat(core.submitted(Command.ReportReach.class))
                     .containsExactly(new Command.ReportReach(BANK, "connection refused"));
@@ -405,14 +405,14 @@ class DeliveryPlanTest {
             core.now += 1_100;
             finish(only(), new CallResult.NotCalled("no connection to spare"));
 
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.HALF_OPEN);
-            Call probe = onlyAfterAWhile();
-            assertThat(probe.deliveries()).as("still a few").hasSize(TargetQueue.PROBE);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.HALF_OPEN);
+            DeliveryCall probe = onlyCallAfterDelay();
+            assertThat(probe.deliveries()).as("still a few").hasSize(TargetQueue.PROBE_BATCH_SIZE);
             assertThat(core.submitted(Command.ReportReach.class))
                     .containsExactly(new Command.ReportReach(BANK, "connection refused"));
 
             finish(probe, allDone(probe));
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.CLOSED);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.CLOSED);
         }
 
         @Test
@@ -443,8 +443,8 @@ class DeliveryPlanTest {
                 core.commit(prepared("1", "bank-a"));
             }
             loadAll();
-            while (circuits.of(new ParticipantName("bank-a")) == Circuit.CLOSED) {
-                finish(onlyAfterAWhile(), REFUSED);
+            while (circuitBreakers.stateOf(new ParticipantName("bank-a")) == CircuitState.CLOSED) {
+                finish(onlyCallAfterDelay(), REFUSED);
             }
         }
     }
@@ -459,8 +459,8 @@ class DeliveryPlanTest {
             for (int i = 0; i < 4; i++) {
                 core.commit(prepared("1", "bank-a"));
                 loadAll();
-                losePatience();
-                called.add(only().base());
+                advancePastBatchDelay();
+                called.add(only().baseUrl());
             }
 
             assertThat(called).containsOnly("http://localhost:1", "http://localhost:3");
@@ -472,12 +472,12 @@ class DeliveryPlanTest {
             core.register("bank-a", "2", "http://localhost:3");
             core.commit(prepared("1", "bank-a"));
             loadAll();
-            Call first = only();
+            DeliveryCall first = only();
             finish(first, REFUSED);
 
             for (int i = 0; i < 3; i++) {
-                Call next = onlyAfterAWhile();
-                assertThat(next.base()).isNotEqualTo(first.base());
+                DeliveryCall next = onlyCallAfterDelay();
+                assertThat(next.baseUrl()).isNotEqualTo(first.baseUrl());
                 finish(next, new CallResult.Unusable("status 500"));
             }
         }
@@ -504,7 +504,7 @@ class DeliveryPlanTest {
                     .containsExactly("no instance of this participant is registered");
 
             core.register("nobody", "1", "http://localhost:4");
-            plan.instanceUp(new ParticipantName("nobody"), core.now);
+            plan.onInstanceUp(new ParticipantName("nobody"), core.now);
 
             assertThat(next()).hasSize(1);
         }
@@ -527,9 +527,9 @@ class DeliveryPlanTest {
             }
             loadAll();
 
-            assertThat(next()).singleElement().satisfies(call -> {
-                assertThat(call.base()).isEqualTo("http://localhost:12");
-                assertThat(call.deliveries()).hasSize(6);
+            assertThat(next()).singleElement().satisfies(deliveryCall -> {
+                assertThat(deliveryCall.baseUrl()).isEqualTo("http://localhost:12");
+                assertThat(deliveryCall.deliveries()).hasSize(6);
             });
         }
 
@@ -539,7 +539,7 @@ class DeliveryPlanTest {
             loadAll();
             core.register("clinic", "i-2", "http://localhost:22");
 
-            assertThat(only().base()).isEqualTo("http://localhost:22");
+            assertThat(only().baseUrl()).isEqualTo("http://localhost:22");
         }
 
         @Test
@@ -548,8 +548,8 @@ class DeliveryPlanTest {
             for (int i = 0; i < 3; i++) {
                 core.commit(held("1", "clinic", "i-2", Vote.PREPARED));
                 loadAll();
-                losePatience();
-                called.add(only().base());
+                advancePastBatchDelay();
+                called.add(only().baseUrl());
             }
 
             assertThat(called)
@@ -562,8 +562,8 @@ class DeliveryPlanTest {
             for (int i = 0; i < 3; i++) {
                 core.abort(held("1", "clinic", "i-2", Vote.PREPARED));
                 loadAll();
-                losePatience();
-                called.add(only().base());
+                advancePastBatchDelay();
+                called.add(only().baseUrl());
             }
 
             assertThat(called).doesNotHaveDuplicates().hasSize(3);
@@ -577,10 +577,10 @@ class DeliveryPlanTest {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
 
-            Call call = only();
-            assertThat(call.base()).isEqualTo("http://localhost:13");
+            DeliveryCall deliveryCall = only();
+            assertThat(deliveryCall.baseUrl()).isEqualTo("http://localhost:13");
             assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
-            finish(call, allDone(call));
+            finish(deliveryCall, allDone(deliveryCall));
             assertThat(plan.size()).isZero();
         }
 
@@ -598,8 +598,8 @@ class DeliveryPlanTest {
             loadAll();
             finish(only(), REFUSED);
 
-            Call second = only();
-            assertThat(second.base()).isNotEqualTo("http://localhost:12");
+            DeliveryCall second = only();
+            assertThat(second.baseUrl()).isNotEqualTo("http://localhost:12");
             finish(second, allDone(second));
             assertThat(plan.size()).isZero();
             assertThat(plan.wakeAt()).isEqualTo(Long.MAX_VALUE);
@@ -607,9 +607,9 @@ class DeliveryPlanTest {
 
         @Test
         void doesNotWaitForAHolderWhoseCircuitIsOpen() {
-            Target dead = new Target(new ParticipantName("clinic"), null, "i-2");
-            while (circuits.of(dead) == Circuit.CLOSED) {
-                circuits.notReached(dead);
+            CallTarget dead = new CallTarget(new ParticipantName("clinic"), null, "i-2");
+            while (circuitBreakers.stateOf(dead) == CircuitState.CLOSED) {
+                circuitBreakers.recordFailure(dead);
             }
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
@@ -622,14 +622,14 @@ class DeliveryPlanTest {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
             List<String> called = new ArrayList<>();
-            for (int i = 0; i < DeliveryPlan.MOST_AT_HOLDER + 3; i++) {
-                Call call = onlyAfterAWhile();
-                called.add(call.base());
-                finish(call, new CallResult.Unusable("status 500"));
+            for (int i = 0; i < DeliveryPlan.MAX_ATTEMPTS_AT_HOLDER + 3; i++) {
+                DeliveryCall deliveryCall = onlyCallAfterDelay();
+                called.add(deliveryCall.baseUrl());
+                finish(deliveryCall, new CallResult.Unusable("status 500"));
             }
 
-            assertThat(called.subList(0, DeliveryPlan.MOST_AT_HOLDER)).containsOnly("http://localhost:12");
-            assertThat(called.subList(DeliveryPlan.MOST_AT_HOLDER, called.size()))
+            assertThat(called.subList(0, DeliveryPlan.MAX_ATTEMPTS_AT_HOLDER)).containsOnly("http://localhost:12");
+            assertThat(called.subList(DeliveryPlan.MAX_ATTEMPTS_AT_HOLDER, called.size()))
                     .contains("http://localhost:11", "http://localhost:13");
         }
 
@@ -637,42 +637,42 @@ class DeliveryPlanTest {
         void newLeaderSkipsTheHolderAfterEnoughRecordedAttempts() {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
-            for (int i = 0; i < DeliveryPlan.MOST_AT_HOLDER; i++) {
-                finish(onlyAfterAWhile(), new CallResult.Unusable("status 500"));
+            for (int i = 0; i < DeliveryPlan.MAX_ATTEMPTS_AT_HOLDER; i++) {
+                finish(onlyCallAfterDelay(), new CallResult.Unusable("status 500"));
             }
-            DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuits, new Random(SEED));
+            DeliveryPlan successor = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(SEED));
             core.applied().outstanding().forEach(delivery -> successor.deliver(delivery, core.now));
 
             assertThat(successor.next(core.now, core.applied()).calls())
-                    .extracting(call -> call.target().instance())
+                    .extracting(deliveryCall -> deliveryCall.target().instance())
                     .containsExactly((String) null);
         }
     }
 
     /** Advances the clock until deliveries that are due now no longer wait for a call in flight. */
-    private void losePatience() {
-        core.now += TargetQueue.PATIENCE_MILLIS;
+    private void advancePastBatchDelay() {
+        core.now += TargetQueue.LINGER_MILLIS;
     }
 
     private void loadAll() {
         core.applied().outstanding().forEach(delivery -> plan.deliver(delivery, core.now));
     }
 
-    private List<Call> next() {
+    private List<DeliveryCall> next() {
         DeliveryPlan.Work work = plan.next(core.now, core.applied());
         work.reports().forEach(this::submit);
         return work.calls();
     }
 
-    private Call only() {
-        List<Call> calls = next();
+    private DeliveryCall only() {
+        List<DeliveryCall> calls = next();
         assertThat(calls).hasSize(1);
         return calls.getFirst();
     }
 
-    private Call onlyAfterAWhile() {
+    private DeliveryCall onlyCallAfterDelay() {
         for (int i = 0; i < 100_000; i++) {
-            List<Call> calls = next();
+            List<DeliveryCall> calls = next();
             if (!calls.isEmpty()) {
                 assertThat(calls).hasSize(1);
                 return calls.getFirst();
@@ -682,21 +682,21 @@ class DeliveryPlanTest {
         throw new AssertionError("nothing was ever due again");
     }
 
-    private void finish(Call call, CallResult result) {
-        plan.ended(call, result, core.now).forEach(this::submit);
+    private void finish(DeliveryCall deliveryCall, CallResult result) {
+        plan.onCallCompleted(deliveryCall, result, core.now).forEach(this::submit);
     }
 
     private void submit(DeliveryPlan.Report report) {
         boolean recorded = !core.submit(report.command()).isCompletedExceptionally();
         if (report.awaited() != null && recorded) {
-            plan.recorded(report.awaited(), core.now);
+            plan.onRecorded(report.awaited(), core.now);
         } else if (report.awaited() != null) {
-            plan.notRecorded(report.awaited(), core.now);
+            plan.onNotRecorded(report.awaited(), core.now);
         }
     }
 
-    static CallResult allDone(Call call) {
-        return new CallResult.Answered(call.branches().stream()
+    static CallResult allDone(DeliveryCall deliveryCall) {
+        return new CallResult.Answered(deliveryCall.branches().stream()
                 .map(key ->
                         new BranchResult(key.transaction().value(), key.branch().value(), "done", null))
                 .toList());

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 class DeliveryTermTest {
 
     private final FakeCore core = new FakeCore();
-    private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
 
     @BeforeEach
-    void aBank() {
+    void registerBank() {
         core.register("bank-a", "1", "http://localhost:1");
     }
 
@@ -43,10 +43,10 @@ class DeliveryTermTest {
         DeliveryTerm term = term();
 
         assertThat(term.size()).isEqualTo(2);
-        List<Call> calls = calls(term);
-        core.now += TargetQueue.PATIENCE_MILLIS;
+        List<DeliveryCall> calls = calls(term);
+        core.now += TargetQueue.LINGER_MILLIS;
         calls.addAll(calls(term));
-        assertThat(calls).extracting(Call::verb).containsExactlyInAnyOrder(Verb.COMMIT, Verb.ABORT);
+        assertThat(calls).extracting(DeliveryCall::verb).containsExactlyInAnyOrder(Verb.COMMIT, Verb.ABORT);
     }
 
     @Test
@@ -54,9 +54,9 @@ class DeliveryTermTest {
         DeliveryTerm term = term();
         TransactionId id = core.commit(prepared("1", "bank-a"));
 
-        term.applied(delivered(id), core.now);
+        term.onApplied(delivered(id), core.now);
 
-        assertThat(calls(term)).singleElement().satisfies(call -> assertThat(call.branches())
+        assertThat(calls(term)).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
                 .extracting(BranchKey::transaction)
                 .containsExactly(id));
     }
@@ -67,9 +67,9 @@ class DeliveryTermTest {
         TransactionId second = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
 
-        term.applied(completed(first), core.now);
+        term.onApplied(completed(first), core.now);
         assertThat(term.size()).isEqualTo(1);
-        term.applied(List.of(new Effect.Forgotten(second)), core.now);
+        term.onApplied(List.of(new Effect.Forgotten(second)), core.now);
 
         assertThat(term.size()).isZero();
         assertThat(calls(term)).isEmpty();
@@ -83,7 +83,7 @@ class DeliveryTermTest {
         core.register("bank-b", "1", "http://localhost:2");
         assertThat(calls(term)).isEmpty();
 
-        term.applied(List.of(new Effect.InstanceUp(new ParticipantName("bank-b"))), core.now);
+        term.onApplied(List.of(new Effect.InstanceUp(new ParticipantName("bank-b"))), core.now);
 
         assertThat(calls(term)).hasSize(1);
     }
@@ -92,11 +92,11 @@ class DeliveryTermTest {
     void operatorRetryIsDueImmediately() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
-        Call call = calls(term).getFirst();
-        term.ended(call, new CallResult.NotReached("connection refused"), core.now);
+        DeliveryCall deliveryCall = calls(term).getFirst();
+        term.onCallCompleted(deliveryCall, new CallResult.NotReached("connection refused"), core.now);
         assertThat(calls(term)).isEmpty();
 
-        term.applied(
+        term.onApplied(
                 core.applied().outstanding().stream()
                         .filter(delivery -> delivery.transaction().equals(id))
                         .<Effect>map(Effect.DeliverNow::new)
@@ -112,7 +112,7 @@ class DeliveryTermTest {
         DeliveryTerm term = term();
         DeliveryPlan.Report report = report(term);
 
-        term.submitted(awaited(report), core.apply(report.command()), core.now);
+        term.onSubmitted(awaited(report), core.apply(report.command()), core.now);
 
         assertThat(report.command()).isInstanceOf(Command.Acknowledge.class);
         assertThat(term.size()).isZero();
@@ -123,9 +123,9 @@ class DeliveryTermTest {
         core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
 
-        term.submitted(awaited(report(term)), null, core.now);
+        term.onSubmitted(awaited(report(term)), null, core.now);
 
-        assertIsToldAgain(term);
+        assertRedelivered(term);
     }
 
     @Test
@@ -133,9 +133,9 @@ class DeliveryTermTest {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
 
-        term.submitted(awaited(report(term)), new Reply.Rejected(new Rejection.TransactionUnknown(id)), core.now);
+        term.onSubmitted(awaited(report(term)), new Reply.Rejected(new Rejection.TransactionUnknown(id)), core.now);
 
-        assertIsToldAgain(term);
+        assertRedelivered(term);
     }
 
     @Test
@@ -143,7 +143,7 @@ class DeliveryTermTest {
         DeliveryTerm term = term();
         core.commit(prepared("1", "bank-a"));
 
-        term.missed(core.applied(), core.now);
+        term.reload(core.applied(), core.now);
 
         assertThat(calls(term)).hasSize(1);
     }
@@ -154,9 +154,9 @@ class DeliveryTermTest {
         DeliveryTerm term = term();
         assertThat(awaited(report(term))).isNotNull();
 
-        term.missed(core.applied(), core.now);
+        term.reload(core.applied(), core.now);
 
-        assertIsToldAgain(term);
+        assertRedelivered(term);
     }
 
     /**
@@ -166,79 +166,79 @@ class DeliveryTermTest {
     @Test
     void deliversNoFasterThanTheLogRecordsResults() {
         DeliveryTerm term = term();
-        backlog("bank-a", 2 * DeliveryTerm.MOST_UNRECORDED);
-        term.applied(allDelivered(), core.now);
-        Deque<DeliveryPlan.Report> underWay = new ArrayDeque<>();
-        for (List<Call> calls = calls(term); !calls.isEmpty(); calls = calls(term)) {
-            calls.forEach(call -> underWay.addAll(term.ended(call, allDone(call), core.now)));
+        backlog("bank-a", 2 * DeliveryTerm.MAX_UNRECORDED);
+        term.onApplied(allDelivered(), core.now);
+        Deque<DeliveryPlan.Report> inFlight = new ArrayDeque<>();
+        for (List<DeliveryCall> calls = calls(term); !calls.isEmpty(); calls = calls(term)) {
+            calls.forEach(deliveryCall -> inFlight.addAll(term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now)));
         }
 
-        assertThat(underWay)
+        assertThat(inFlight)
                 .hasSizeBetween(
-                        DeliveryTerm.MOST_UNRECORDED,
-                        DeliveryTerm.MOST_UNRECORDED
+                        DeliveryTerm.MAX_UNRECORDED,
+                        DeliveryTerm.MAX_UNRECORDED
                                 + DispatchSettings.DEFAULT.maxConcurrentCalls() * DispatchSettings.DEFAULT.maxBatch());
         assertThat(term.wakeAt()).isEqualTo(Long.MAX_VALUE);
 
-        while (underWay.size() >= DeliveryTerm.MOST_UNRECORDED) {
-            DeliveryPlan.Report report = underWay.remove();
-            term.submitted(awaited(report), core.apply(report.command()), core.now);
+        while (inFlight.size() >= DeliveryTerm.MAX_UNRECORDED) {
+            DeliveryPlan.Report report = inFlight.remove();
+            term.onSubmitted(awaited(report), core.apply(report.command()), core.now);
         }
         assertThat(calls(term)).isNotEmpty();
     }
 
     @Test
     void reportsDelayReasonsInLimitedBatches() {
-        int count = 2 * DeliveryPlan.MOST_EXPLAINED + 1;
+        int count = 2 * DeliveryPlan.MAX_BLOCKED_REPORTS + 1;
         DeliveryTerm term = term();
         backlog("bank-of-nobody", count);
-        term.applied(allDelivered(), core.now);
+        term.onApplied(allDelivered(), core.now);
         List<Integer> reports = new ArrayList<>();
         for (int sum = 0; sum < count; sum += reports.getLast()) {
             reports.add(term.next(core.now, core.applied()).reports().size());
             core.now += TargetQueue.RECHECK_MILLIS;
         }
 
-        assertThat(reports).containsExactly(DeliveryPlan.MOST_EXPLAINED, DeliveryPlan.MOST_EXPLAINED, 1);
+        assertThat(reports).containsExactly(DeliveryPlan.MAX_BLOCKED_REPORTS, DeliveryPlan.MAX_BLOCKED_REPORTS, 1);
     }
 
     /** Reading a backlog of a million before delivering anything would stall a new leader for up to 23 s. */
     @Test
     void loadingOneParticipantsBacklogDoesNotDelayOthers() {
-        backlog("bank-of-nobody", 10 * Inheritance.PART);
-        TransactionId underWay = core.commit(prepared("1", "bank-a"));
+        backlog("bank-of-nobody", 10 * BacklogScan.CHUNK_SIZE);
+        TransactionId inFlight = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
         TransactionId fresh = core.commit(prepared("1", "bank-a"));
-        term.applied(delivered(fresh), core.now);
+        term.onApplied(delivered(fresh), core.now);
 
-        List<Call> calls = calls(term);
+        List<DeliveryCall> calls = calls(term);
 
-        assertThat(calls).singleElement().satisfies(call -> assertThat(call.branches())
+        assertThat(calls).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
                 .extracting(BranchKey::transaction)
-                .containsExactly(underWay, fresh));
-        assertThat(term.size()).as("read meanwhile").isEqualTo(2 * Inheritance.PART + 1);
+                .containsExactly(inFlight, fresh));
+        assertThat(term.size()).as("read meanwhile").isEqualTo(2 * BacklogScan.CHUNK_SIZE + 1);
         assertThat(term.wakeAt()).as("the rest is read without a pause").isLessThanOrEqualTo(core.now);
     }
 
     @Test
     void deliversEachBranchOnceEvenIfTheBacklogIsReloadedHalfway() {
-        List<TransactionId> backlog = backlog("bank-a", 5 * Inheritance.PART + 1);
+        List<TransactionId> backlog = backlog("bank-a", 5 * BacklogScan.CHUNK_SIZE + 1);
         DeliveryTerm term = term();
         core.apply(new Command.Acknowledge(backlog.removeFirst(), new BranchId("1")));
-        List<TransactionId> told = new ArrayList<>();
+        List<TransactionId> reported = new ArrayList<>();
 
         for (int step = 0; step < 100 && term.wakeAt() != Long.MAX_VALUE; step++) {
-            for (Call call : calls(term)) {
-                call.branches().forEach(branch -> told.add(branch.transaction()));
-                term.ended(call, allDone(call), core.now)
-                        .forEach(report -> term.submitted(awaited(report), core.apply(report.command()), core.now));
+            for (DeliveryCall deliveryCall : calls(term)) {
+                deliveryCall.branches().forEach(branch -> reported.add(branch.transaction()));
+                term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now)
+                        .forEach(report -> term.onSubmitted(awaited(report), core.apply(report.command()), core.now));
             }
             if (step == 1) {
-                term.missed(core.applied(), core.now);
+                term.reload(core.applied(), core.now);
             }
         }
 
-        assertThat(told).containsExactlyInAnyOrderElementsOf(backlog);
+        assertThat(reported).containsExactlyInAnyOrderElementsOf(backlog);
         assertThat(core.applied().outstanding()).isEmpty();
         assertThat(term.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
@@ -246,25 +246,25 @@ class DeliveryTermTest {
     @Test
     void findsAnOldTransactionWithALostEffectBehindABacklog() {
         TransactionId old = core.id();
-        backlog("bank-of-nobody", 2 * Inheritance.PART);
+        backlog("bank-of-nobody", 2 * BacklogScan.CHUNK_SIZE);
         DeliveryTerm term = term();
         assertThat(calls(term)).isEmpty();
         core.apply(new Command.DecideCommit(old, List.of(prepared("1", "bank-a"))));
         assertThat(calls(term)).as("all was read before").isEmpty();
 
-        term.missed(core.applied(), core.now);
+        term.reload(core.applied(), core.now);
 
         assertThat(calls(term)).isEmpty();
-        assertThat(calls(term)).singleElement().satisfies(call -> assertThat(call.branches())
+        assertThat(calls(term)).singleElement().satisfies(deliveryCall -> assertThat(deliveryCall.branches())
                 .extracting(BranchKey::transaction)
                 .containsExactly(old));
     }
 
     @Test
     void reportsDelayReasonsOnlyForTheNewestPartOfABacklog() {
-        backlog("bank-a", 10 * Inheritance.PART);
+        backlog("bank-a", 10 * BacklogScan.CHUNK_SIZE);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
-            circuits.notReached(new Target(new ParticipantName("bank-a"), null));
+            circuitBreakers.recordFailure(new CallTarget(new ParticipantName("bank-a"), null));
         }
         DeliveryTerm term = term();
 
@@ -273,15 +273,15 @@ class DeliveryTermTest {
             reports.addAll(term.next(core.now, core.applied()).reports());
         }
 
-        assertThat(term.size()).isEqualTo(10 * Inheritance.PART);
-        assertThat(reports).hasSize(Inheritance.PART);
+        assertThat(term.size()).isEqualTo(10 * BacklogScan.CHUNK_SIZE);
+        assertThat(reports).hasSize(BacklogScan.CHUNK_SIZE);
     }
 
     @Test
     void abandonedTermReleasesItsCircuitPermits() {
         core.commit(prepared("1", "bank-a"));
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
-            circuits.notReached(new Target(new ParticipantName("bank-a"), null));
+            circuitBreakers.recordFailure(new CallTarget(new ParticipantName("bank-a"), null));
         }
         core.now += CircuitSettings.DEFAULT.firstWait().toMillis() + 1;
         DeliveryTerm term = term();
@@ -295,7 +295,7 @@ class DeliveryTermTest {
     }
 
     private DeliveryTerm term() {
-        DeliveryPlan plan = new DeliveryPlan(DispatchSettings.DEFAULT, circuits, new Random(1));
+        DeliveryPlan plan = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(1));
         return new DeliveryTerm(plan, core.applied(), core.now);
     }
 
@@ -307,21 +307,21 @@ class DeliveryTermTest {
         return ids;
     }
 
-    private List<Call> calls(DeliveryTerm term) {
+    private List<DeliveryCall> calls(DeliveryTerm term) {
         return term.next(core.now, core.applied()).calls();
     }
 
     /** Returns the report of the term's only call, in which every branch is done. */
     private DeliveryPlan.Report report(DeliveryTerm term) {
-        Call call = calls(term).getFirst();
-        return term.ended(call, allDone(call), core.now).getFirst();
+        DeliveryCall deliveryCall = calls(term).getFirst();
+        return term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now).getFirst();
     }
 
     private static BranchKey awaited(DeliveryPlan.Report report) {
         return Objects.requireNonNull(report.awaited());
     }
 
-    private void assertIsToldAgain(DeliveryTerm term) {
+    private void assertRedelivered(DeliveryTerm term) {
         assertThat(calls(term)).as("not at once").isEmpty();
         core.now = term.wakeAt();
         assertThat(calls(term)).hasSize(1);

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.RoundResult;
@@ -30,7 +30,7 @@ class DispatchConfigurationTest {
     private final FakeCore core = new FakeCore();
     private final ScriptedGateway gateway = new ScriptedGateway();
     private final InstantSource clock = InstantSource.system();
-    private final Circuits circuits = configuration.participantCircuits(DispatchSettings.DEFAULT, clock);
+    private final CircuitBreakers circuitBreakers = configuration.participantCircuits(DispatchSettings.DEFAULT, clock);
 
     DispatchConfigurationTest() {
         core.register("bank-a", "1", "http://localhost:1");
@@ -42,7 +42,7 @@ class DispatchConfigurationTest {
         Dispatcher dispatcher = configuration.dispatcher(
                 gateway,
                 core,
-                circuits,
+                circuitBreakers,
                 DispatchSettings.DEFAULT,
                 clock,
                 new CompletionWatch(core),
@@ -50,25 +50,25 @@ class DispatchConfigurationTest {
                 feed);
         try (dispatcher) {
             core.commit(prepared("1", "bank-a"));
-            feed.applied(1, List.of(), core.applied());
-            feed.leading(1);
+            feed.onApplied(1, List.of(), core.applied());
+            feed.onLeaderReady(1);
 
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> core.applied().outstanding().isEmpty());
         }
         assertThat(gateway.sent).extracting(Callback::verb).containsExactly(Verb.COMMIT);
-        assertThat(circuits.of(new ParticipantName("bank-a"))).isEqualTo(Circuit.CLOSED);
+        assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);
     }
 
     @Test
     void votingRoundCallsTheRegisteredInstances() {
-        gateway.scripts.put("http://localhost:1", ScriptedGateway.word("prepared"));
-        VotingRound round = configuration.votingRound(core, gateway, circuits, DispatchSettings.DEFAULT, clock);
+        gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("prepared"));
+        VotingRound round = configuration.votingRound(core, gateway, circuitBreakers, DispatchSettings.DEFAULT, clock);
         TransactionId id = core.id();
         core.apply(new Command.Begin(id, null, Duration.ofMinutes(1)));
         core.apply(new Command.Enlist(id, at("1", "bank-a", null, null)));
 
-        RoundResult result = round.ask(
+        RoundResult result = round.requestVotes(
                 id,
                 Objects.requireNonNull(core.applied().table().find(id))
                         .branches()

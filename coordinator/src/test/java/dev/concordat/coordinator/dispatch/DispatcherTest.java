@@ -38,17 +38,17 @@ import org.junit.jupiter.api.Test;
 
 class DispatcherTest {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final FakeCore core = new FakeCore();
     private final ScriptedGateway gateway = new ScriptedGateway();
     private final InstantSource clock = InstantSource.system();
-    private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, clock);
+    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, clock);
     private final AtomicInteger plans = new AtomicInteger();
     private final AtomicBoolean awaited = new AtomicBoolean();
     private final DeliveryWatch watch = new DeliveryWatch(new AdmissionLimiter());
     private volatile int brokenPlan;
-    private final Dispatcher dispatcher = new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, SOON);
+    private final Dispatcher dispatcher = new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, TIMEOUT);
 
     private DeliveryPlan plan() {
         if (plans.incrementAndGet() == brokenPlan) {
@@ -57,7 +57,7 @@ class DispatcherTest {
             when(broken.next(anyLong(), any())).thenThrow(new IllegalStateException("a test's"));
             return broken;
         }
-        return new DeliveryPlan(DispatchSettings.DEFAULT, circuits, new Random(1));
+        return new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new Random(1));
     }
 
     @BeforeEach
@@ -75,30 +75,30 @@ class DispatcherTest {
 
     @Test
     void nothingIsSentBeforeADecisionIsApplied() {
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         TransactionId id = core.id();
         core.apply(new Command.Begin(id, null, Duration.ofMinutes(1)));
         core.apply(new Command.Enlist(id, prepared("1", "bank-a")));
         core.commit(prepared("1", "bank-b"));
-        await().atMost(SOON).until(() -> gateway.sent.size() == 1);
-        assertThat(gateway.sent).extracting(Callback::base).containsExactly("http://localhost:2");
+        await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
+        assertThat(gateway.sent).extracting(Callback::baseUrl).containsExactly("http://localhost:2");
 
         core.apply(new Command.DecideCommit(id, List.of()));
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(gateway.sent).hasSize(2);
     }
 
     @Test
     void aFollowerSendsNothing() {
         core.commit(prepared("1", "bank-a"));
-        dispatcher.leading(CoordinatorState.empty());
-        dispatcher.notLeading();
+        dispatcher.onLeaderReady(CoordinatorState.empty());
+        dispatcher.onNotLeader();
         TransactionId marker = core.commit(prepared("1", "bank-b"));
 
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(gateway.sent).hasSize(2);
         assertThat(gateway.sent.stream()
                         .flatMap(sent -> sent.branches().stream())
@@ -111,20 +111,20 @@ class DispatcherTest {
         core.commit(prepared("1", "bank-a"), prepared("2", "bank-b"));
         core.abort(prepared("1", "bank-a"));
 
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(core.submitted(Command.Acknowledge.class)).hasSize(3);
     }
 
     @Test
     void aParticipantThatHangsDelaysNoOther() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
         core.commit(prepared("1", "bank-a"), prepared("2", "bank-b"));
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(core.submitted(Command.Acknowledge.class))
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(core.submitted(Command.Acknowledge.class))
                 .extracting(done -> done.branch().value())
                 .containsExactly("2"));
     }
@@ -132,27 +132,27 @@ class DispatcherTest {
     @Test
     void endOfTermCancelsCallsAndDropsTheirResults() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-a"));
-        await().atMost(SOON).until(() -> gateway.sent.size() == 1);
+        await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
 
-        dispatcher.notLeading();
+        dispatcher.onNotLeader();
 
-        await().atMost(SOON).until(() -> gateway.interrupted.size() == 1);
+        await().atMost(TIMEOUT).until(() -> gateway.interrupted.size() == 1);
         gateway.scripts.clear();
-        dispatcher.leading(core.applied());
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        dispatcher.onLeaderReady(core.applied());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
     }
 
     @Test
     void deliveryContinuesAfterAnErrorInTheDispatcherThread() {
         core.broken = new StackOverflowError("a test's");
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-a"));
-        await().atMost(SOON).until(() -> core.broken == null);
+        await().atMost(TIMEOUT).until(() -> core.broken == null);
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
     }
 
     @Test
@@ -160,9 +160,9 @@ class DispatcherTest {
         brokenPlan = 1;
         core.commit(prepared("1", "bank-a"));
 
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(plans).hasValue(2);
     }
 
@@ -173,13 +173,13 @@ class DispatcherTest {
             if (calls.incrementAndGet() == 1) {
                 throw new NoClassDefFoundError("a test's");
             }
-            return ScriptedGateway.word("done").answer(branches);
+            return ScriptedGateway.returning("done").respond(branches);
         });
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
         core.commit(prepared("1", "bank-a"));
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(core.submitted(Command.ReportFailure.class))
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.error()).contains("NoClassDefFoundError"));
@@ -187,30 +187,30 @@ class DispatcherTest {
 
     @Test
     void successfulRetryCompletesTheTransaction() {
-        gateway.scripts.put("http://localhost:1", ScriptedGateway.word("retry"));
-        dispatcher.leading(core.applied());
+        gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("retry"));
+        dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-a"));
-        await().atMost(SOON)
+        await().atMost(TIMEOUT)
                 .until(() -> !core.submitted(Command.ReportFailure.class).isEmpty());
 
         gateway.scripts.clear();
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
     }
 
     @Test
     void closeCancelsCallsAndStopsSending() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-a"));
-        await().atMost(SOON).until(() -> gateway.sent.size() == 1);
+        await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
 
         dispatcher.close();
 
-        await().atMost(SOON).until(() -> gateway.interrupted.size() == 1);
-        dispatcher.leading(core.applied());
+        await().atMost(TIMEOUT).until(() -> gateway.interrupted.size() == 1);
+        dispatcher.onLeaderReady(core.applied());
         // Longer than the maximum wait of a loop that is still running.
-        await().during(Duration.ofMillis(1_500)).atMost(SOON).until(() -> gateway.sent.size() == 1);
+        await().during(Duration.ofMillis(1_500)).atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
         assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
         assertThat(plans).hasValue(1);
     }
@@ -224,27 +224,27 @@ class DispatcherTest {
             awaitUnbroken(full);
             return core.submit(command);
         };
-        try (Dispatcher busy = new Dispatcher(this::plan, gateway, slow, () -> false, watch, clock, SOON)) {
+        try (Dispatcher busy = new Dispatcher(this::plan, gateway, slow, () -> false, watch, clock, TIMEOUT)) {
             core.commit(prepared("1", "bank-a"));
-            busy.leading(core.applied());
+            busy.onLeaderReady(core.applied());
             busy.start();
             awaitUnbroken(reports);
 
             List<Effect> nothing = List.of(new Effect.Forgotten(core.id()));
             for (int i = 0; i <= Dispatcher.MAX_EVENTS; i++) {
-                busy.applied(nothing, core.applied());
+                busy.onApplied(nothing, core.applied());
             }
             core.commit(prepared("1", "bank-b"));
-            busy.applied(nothing, core.applied());
+            busy.onApplied(nothing, core.applied());
             full.countDown();
 
-            await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         }
     }
 
     private static void awaitUnbroken(CountDownLatch latch) {
         try {
-            assertThat(latch.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException broken) {
             throw new AssertionError(broken);
         }
@@ -262,21 +262,21 @@ class DispatcherTest {
             }
 
             @Override
-            public CompletableFuture<Reply> submitWithOthers(Command command) {
+            public CompletableFuture<Reply> submitBatched(Command command) {
                 ways.add("with others");
                 return core.submit(command);
             }
         };
-        try (Dispatcher telling = new Dispatcher(this::plan, gateway, proposer, awaited::get, watch, clock, SOON)) {
+        try (Dispatcher telling = new Dispatcher(this::plan, gateway, proposer, awaited::get, watch, clock, TIMEOUT)) {
             core.listen(telling);
             telling.start();
-            telling.leading(core.applied());
+            telling.onLeaderReady(core.applied());
             core.commit(prepared("1", "bank-a"));
-            await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
 
             awaited.set(true);
             core.commit(prepared("1", "bank-a"));
-            await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+            await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         }
         assertThat(ways).containsExactly("with others", "at once");
     }
@@ -285,27 +285,27 @@ class DispatcherTest {
     private Reply watched(TransactionId id, BranchSpec... branches) {
         return watch.watch(id, () -> new PendingCall<>() {
                     @Override
-                    public Reply soon() {
+                    public Reply awaitFirstEntry() {
                         return core.apply(new Command.DecideCommit(id, List.of(branches)));
                     }
 
                     @Override
-                    public Reply end() {
-                        return soon();
+                    public Reply await() {
+                        return awaitFirstEntry();
                     }
                 })
-                .end();
+                .await();
     }
 
     @Test
     void callerAwaitingCompletionDoesNotWaitForALogEntry() {
         core.available = false;
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         TransactionId id = core.id();
 
-        Reply told = watched(id, prepared("1", "bank-a"), prepared("2", "bank-b"));
+        Reply reported = watched(id, prepared("1", "bank-a"), prepared("2", "bank-b"));
 
-        assertThat(told).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
+        assertThat(reported).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
                 .isInstanceOf(Committed.class));
         assertThat(core.applied().table().find(id)).isInstanceOf(Committing.class);
         assertThat(watch.isWatched(id)).isFalse();
@@ -314,22 +314,22 @@ class DispatcherTest {
     /** Completion needs every participant: neither one participant's success nor a hazard is enough. */
     @Test
     void commitIsNotReportedCompleteWhileABranchIsUnfinished() {
-        gateway.scripts.put("http://localhost:2", ScriptedGateway.word("hazard"));
-        dispatcher.leading(core.applied());
+        gateway.scripts.put("http://localhost:2", ScriptedGateway.returning("hazard"));
+        dispatcher.onLeaderReady(core.applied());
 
-        Reply told = watched(core.id(), prepared("1", "bank-b"), prepared("2", "bank-a"));
+        Reply reported = watched(core.id(), prepared("1", "bank-b"), prepared("2", "bank-a"));
 
-        assertThat(told).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
+        assertThat(reported).isInstanceOfSatisfying(Reply.Accepted.class, accepted -> assertThat(accepted.transaction())
                 .isInstanceOf(Committing.class));
     }
 
     @Test
     void reportsAParticipantWithoutInstancesWithoutCallingIt() {
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
         core.commit(prepared("1", "bank-x"));
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(core.submitted(Command.ReportFailure.class))
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(core.submitted(Command.ReportFailure.class))
                 .singleElement()
                 .satisfies(failure -> assertThat(failure.error()).contains("no instance")));
         assertThat(gateway.sent).isEmpty();
@@ -338,48 +338,48 @@ class DispatcherTest {
     @Test
     void redeliversIfTheLogDidNotAcceptTheResult() {
         core.available = false;
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
         core.commit(prepared("1", "bank-a"));
-        await().atMost(SOON)
+        await().atMost(TIMEOUT)
                 .until(() -> !core.submitted(Command.Acknowledge.class).isEmpty());
 
         core.available = true;
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
     }
 
     /** Otherwise the participant would never be probed again. */
     @Test
     void nextTermRepeatsAnUnfinishedProbe() {
-        Target bank = new Target(new ParticipantName("bank-a"), null);
+        CallTarget bank = new CallTarget(new ParticipantName("bank-a"), null);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
-            circuits.notReached(bank);
+            circuitBreakers.recordFailure(bank);
         }
-        circuits.lookAgain(bank);
+        circuitBreakers.allowProbe(bank);
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         core.commit(prepared("1", "bank-a"));
-        dispatcher.leading(core.applied());
-        await().atMost(SOON).until(() -> gateway.sent.size() == 1);
+        dispatcher.onLeaderReady(core.applied());
+        await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
 
-        dispatcher.notLeading();
-        await().atMost(SOON).until(() -> gateway.interrupted.size() == 1);
+        dispatcher.onNotLeader();
+        await().atMost(TIMEOUT).until(() -> gateway.interrupted.size() == 1);
         gateway.scripts.clear();
-        dispatcher.leading(core.applied());
+        dispatcher.onLeaderReady(core.applied());
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
     }
 
     @Test
     void aNodeThatNeverLedHasNoTermToEnd() {
-        dispatcher.notLeading();
-        dispatcher.leading(core.applied());
-        dispatcher.notLeading();
-        dispatcher.notLeading();
-        dispatcher.leading(core.applied());
+        dispatcher.onNotLeader();
+        dispatcher.onLeaderReady(core.applied());
+        dispatcher.onNotLeader();
+        dispatcher.onNotLeader();
+        dispatcher.onLeaderReady(core.applied());
 
         core.commit(prepared("1", "bank-a"));
 
-        await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(gateway.sent).hasSize(1);
     }
 }

@@ -39,7 +39,7 @@ final class FakeCore implements Proposer, StateView {
     private final List<Command> submitted = new ArrayList<>();
     private final List<AppliedListener> listeners = new ArrayList<>();
     private CoordinatorState state = CoordinatorState.empty();
-    private int made;
+    private int created;
 
     synchronized void listen(AppliedListener listener) {
         listeners.add(listener);
@@ -61,7 +61,7 @@ final class FakeCore implements Proposer, StateView {
     synchronized Reply apply(Command command) {
         Transition transition = Protocol.apply(state, command, new LogTime(now));
         state = transition.state();
-        listeners.forEach(listener -> listener.applied(transition.effects(), state));
+        listeners.forEach(listener -> listener.onApplied(transition.effects(), state));
         return transition.reply();
     }
 
@@ -92,8 +92,8 @@ final class FakeCore implements Proposer, StateView {
 
     synchronized TransactionId id() {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        random[8] = (byte) (made >> 8);
-        random[9] = (byte) made++;
+        random[8] = (byte) (created >> 8);
+        random[9] = (byte) created++;
         return TransactionId.of(START, random);
     }
 

@@ -33,21 +33,21 @@ class PrepareRoundTest {
 
     private final FakeCore core = new FakeCore();
     private final ScriptedGateway gateway = new ScriptedGateway();
-    private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, InstantSource.system());
+    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, InstantSource.system());
     private final PrepareRound round =
-            new PrepareRound(core, gateway, circuits, DispatchSettings.DEFAULT, InstantSource.system(), new Random(1));
+            new PrepareRound(core, gateway, circuitBreakers, DispatchSettings.DEFAULT, InstantSource.system(), new Random(1));
 
     @BeforeEach
     void twoBanks() {
         core.register("bank-a", "1", "http://localhost:1");
         core.register("bank-b", "1", "http://localhost:2");
-        gateway.scripts.put("http://localhost:1", ScriptedGateway.word("prepared"));
-        gateway.scripts.put("http://localhost:2", ScriptedGateway.word("read-only"));
+        gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("prepared"));
+        gateway.scripts.put("http://localhost:2", ScriptedGateway.returning("read-only"));
     }
 
     @Test
     void allVotesAreCollectedWithOneCallForEachParticipant() {
-        RoundResult result = ask(LONG, "1:bank-a", "2:bank-b", "3:bank-a");
+        RoundResult result = requestVotes(LONG, "1:bank-a", "2:bank-b", "3:bank-a");
 
         assertThat(result).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(result.votes())
@@ -63,42 +63,42 @@ class PrepareRoundTest {
             throw new NoClassDefFoundError("a test's");
         });
 
-        assertThatThrownBy(() -> ask(Duration.ofMinutes(5), "1:bank-a"))
+        assertThatThrownBy(() -> requestVotes(Duration.ofMinutes(5), "1:bank-a"))
                 .hasRootCauseInstanceOf(NoClassDefFoundError.class);
     }
 
     /** A probe that throws an error reveals nothing about whether the participant is reachable again. */
     @Test
     void errorInAProbeLetsTheNextRoundProbe() {
-        Target bank = new Target(new ParticipantName("bank-a"), null);
+        CallTarget bank = new CallTarget(new ParticipantName("bank-a"), null);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
-            circuits.notReached(bank);
+            circuitBreakers.recordFailure(bank);
         }
-        circuits.lookAgain(bank);
+        circuitBreakers.allowProbe(bank);
         gateway.scripts.put("http://localhost:1", branches -> {
             throw new NoClassDefFoundError("a test's");
         });
-        assertThatThrownBy(() -> ask(LONG, "1:bank-a")).hasRootCauseInstanceOf(NoClassDefFoundError.class);
+        assertThatThrownBy(() -> requestVotes(LONG, "1:bank-a")).hasRootCauseInstanceOf(NoClassDefFoundError.class);
 
-        gateway.scripts.put("http://localhost:1", ScriptedGateway.word("prepared"));
+        gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("prepared"));
 
-        assertThat(ask(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
+        assertThat(requestVotes(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
     }
 
     @Test
     void interruptFailsTheRoundAndKeepsTheInterruptFlag() throws Exception {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
-        FutureTask<RoundResult> asking = new FutureTask<>(() -> {
-            RoundResult result = ask(Duration.ofMinutes(5), "1:bank-a");
+        FutureTask<RoundResult> roundTask = new FutureTask<>(() -> {
+            RoundResult result = requestVotes(Duration.ofMinutes(5), "1:bank-a");
             assertThat(Thread.interrupted()).isTrue();
             return result;
         });
-        Thread stopped = Thread.ofVirtual().start(asking);
+        Thread stopped = Thread.ofVirtual().start(roundTask);
         await().atMost(LONG).until(() -> gateway.sent.size() == 1);
 
         stopped.interrupt();
 
-        assertThat(failed(asking.get()).detail()).contains("the node was stopped");
+        assertThat(failed(roundTask.get()).detail()).contains("the node was stopped");
     }
 
     @Test
@@ -106,10 +106,10 @@ class PrepareRoundTest {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         gateway.scripts.put("http://localhost:2", branches -> {
             await().atMost(LONG).until(() -> gateway.sent.size() == 2);
-            return ScriptedGateway.word("refused").answer(branches);
+            return ScriptedGateway.returning("refused").respond(branches);
         });
 
-        RoundResult result = ask(Duration.ofMinutes(5), "1:bank-a", "2:bank-b");
+        RoundResult result = requestVotes(Duration.ofMinutes(5), "1:bank-a", "2:bank-b");
 
         assertThat(failed(result).reason()).isEqualTo(AbortReason.VOTE_REFUSED);
         assertThat(result.votes()).containsEntry(new BranchId("2"), Vote.REFUSED);
@@ -120,17 +120,17 @@ class PrepareRoundTest {
     void aParticipantThatCannotBeConnectedToIsUnreachableAfterAboutASecond() {
         gateway.scripts.put("http://localhost:1", branches -> REFUSED);
 
-        RoundResult result = ask(Duration.ofMinutes(5), "1:bank-a", "2:bank-b");
+        RoundResult result = requestVotes(Duration.ofMinutes(5), "1:bank-a", "2:bank-b");
 
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
         assertThat(failed(result).detail()).startsWith("bank-a: ");
-        assertThat(gateway.sent.stream().filter(sent -> sent.base().endsWith(":1")))
+        assertThat(gateway.sent.stream().filter(sent -> sent.baseUrl().endsWith(":1")))
                 .hasSizeBetween(3, 20);
     }
 
     @Test
     void aParticipantWithoutAnInstanceIsUnreachable() {
-        assertThat(failed(ask(Duration.ofMinutes(5), "1:nobody")).reason())
+        assertThat(failed(requestVotes(Duration.ofMinutes(5), "1:nobody")).reason())
                 .isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
     }
 
@@ -138,24 +138,24 @@ class PrepareRoundTest {
     void failsOverToAnotherInstance() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:1", branches -> REFUSED);
-        gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
+        gateway.scripts.put("http://localhost:3", ScriptedGateway.returning("prepared"));
 
         for (int i = 0; i < 4; i++) {
-            assertThat(ask(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
+            assertThat(requestVotes(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
         }
     }
 
     @Test
     void holderGetsOneCallForHeldAndOtherBranchesOfItsParticipant() {
         core.register("bank-a", "2", "http://localhost:3");
-        gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
+        gateway.scripts.put("http://localhost:3", ScriptedGateway.returning("prepared"));
 
-        RoundResult result = ask(LONG, "1:bank-a:2", "2:bank-b", "3:bank-a:2", "4:bank-a");
+        RoundResult result = requestVotes(LONG, "1:bank-a:2", "2:bank-b", "3:bank-a:2", "4:bank-a");
 
         assertThat(result).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(result.votes()).hasSize(4);
         assertThat(gateway.sent)
-                .extracting(Callback::base, Callback::instance, sent -> sent.branches()
+                .extracting(Callback::baseUrl, Callback::instance, sent -> sent.branches()
                         .size())
                 .containsExactlyInAnyOrder(tuple("http://localhost:3", "2", 3), tuple("http://localhost:2", null, 1));
     }
@@ -163,11 +163,11 @@ class PrepareRoundTest {
     @Test
     void callsBothInstancesThatHoldBranches() {
         core.register("bank-a", "2", "http://localhost:3");
-        gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
+        gateway.scripts.put("http://localhost:3", ScriptedGateway.returning("prepared"));
 
-        assertThat(ask(LONG, "1:bank-a:2", "2:bank-a:1")).isInstanceOf(RoundResult.Unanimous.class);
+        assertThat(requestVotes(LONG, "1:bank-a:2", "2:bank-a:1")).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(gateway.sent)
-                .extracting(Callback::base)
+                .extracting(Callback::baseUrl)
                 .containsExactlyInAnyOrder("http://localhost:3", "http://localhost:1");
     }
 
@@ -177,12 +177,12 @@ class PrepareRoundTest {
         gateway.scripts.put("http://localhost:3", branches -> REFUSED);
         long begin = System.nanoTime();
 
-        RoundResult result = ask(Duration.ofMinutes(5), "1:bank-a:2");
+        RoundResult result = requestVotes(Duration.ofMinutes(5), "1:bank-a:2");
 
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(1));
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
         assertThat(failed(result).detail()).isEqualTo("bank-a: instance 2: connection refused");
-        assertThat(gateway.sent).allMatch(sent -> sent.base().endsWith(":3")).hasSizeBetween(3, 8);
+        assertThat(gateway.sent).allMatch(sent -> sent.baseUrl().endsWith(":3")).hasSizeBetween(3, 8);
     }
 
     @Test
@@ -193,7 +193,7 @@ class PrepareRoundTest {
         long begin = System.nanoTime();
 
         for (String branch : List.of("1:bank-a:2", "1:bank-a:never-seen")) {
-            RoundResult result = ask(Duration.ofMinutes(5), branch);
+            RoundResult result = requestVotes(Duration.ofMinutes(5), branch);
             assertThat(failed(result).reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
             assertThat(failed(result).detail()).endsWith("it has no lease");
         }
@@ -209,47 +209,47 @@ class PrepareRoundTest {
             core.register("bank-a", "2", "http://localhost:4");
             return REFUSED;
         });
-        gateway.scripts.put("http://localhost:4", ScriptedGateway.word("refused"));
+        gateway.scripts.put("http://localhost:4", ScriptedGateway.returning("refused"));
 
-        assertThat(failed(ask(LONG, "1:bank-a:2")).reason()).isEqualTo(AbortReason.VOTE_REFUSED);
+        assertThat(failed(requestVotes(LONG, "1:bank-a:2")).reason()).isEqualTo(AbortReason.VOTE_REFUSED);
     }
 
     @Test
     void aCallToAnInstanceIsNoLongerThanItsLease() {
         core.register("bank-a", "2", "http://localhost:3");
-        gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
+        gateway.scripts.put("http://localhost:3", ScriptedGateway.returning("prepared"));
 
-        ask(Duration.ofMinutes(5), "1:bank-a:2", "2:bank-b");
+        requestVotes(Duration.ofMinutes(5), "1:bank-a:2", "2:bank-b");
 
         assertThat(gateway.sent)
-                .filteredOn(sent -> sent.base().endsWith(":3"))
-                .allMatch(sent -> sent.within().compareTo(Duration.ofSeconds(15)) <= 0);
+                .filteredOn(sent -> sent.baseUrl().endsWith(":3"))
+                .allMatch(sent -> sent.timeout().compareTo(Duration.ofSeconds(15)) <= 0);
         assertThat(gateway.sent)
-                .filteredOn(sent -> sent.base().endsWith(":2"))
-                .allMatch(sent -> sent.within().compareTo(Duration.ofMinutes(4)) > 0);
+                .filteredOn(sent -> sent.baseUrl().endsWith(":2"))
+                .allMatch(sent -> sent.timeout().compareTo(Duration.ofMinutes(4)) > 0);
     }
 
     @Test
     void requestsAnUnusableVoteAgain() {
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger requested = new AtomicInteger();
         gateway.scripts.put(
                 "http://localhost:1",
-                branches -> asked.incrementAndGet() < 3
+                branches -> requested.incrementAndGet() < 3
                         ? new CallResult.Unusable("status 500")
-                        : ScriptedGateway.word("prepared").answer(branches));
+                        : ScriptedGateway.returning("prepared").respond(branches));
 
-        assertThat(ask(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
+        assertThat(requestVotes(LONG, "1:bank-a")).isInstanceOf(RoundResult.Unanimous.class);
     }
 
     @Test
     void noUsableVoteInTimeIsATimeout() {
-        gateway.scripts.put("http://localhost:1", ScriptedGateway.word("maybe"));
+        gateway.scripts.put("http://localhost:1", ScriptedGateway.returning("maybe"));
 
-        RoundResult result = ask(Duration.ofSeconds(3), "1:bank-a", "2:bank-b");
+        RoundResult result = requestVotes(Duration.ofSeconds(3), "1:bank-a", "2:bank-b");
 
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
         assertThat(result.votes()).containsOnlyKeys(new BranchId("2"));
-        assertThat(gateway.sent.stream().filter(sent -> sent.base().endsWith(":1")))
+        assertThat(gateway.sent.stream().filter(sent -> sent.baseUrl().endsWith(":1")))
                 .hasSizeGreaterThan(1);
     }
 
@@ -257,16 +257,16 @@ class PrepareRoundTest {
     void aParticipantThatHangsIsATimeout() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
 
-        assertThat(failed(ask(Duration.ofSeconds(3), "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
+        assertThat(failed(requestVotes(Duration.ofSeconds(3), "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
         await().atMost(LONG).until(() -> gateway.interrupted.size() == 1);
     }
 
     @Test
     void roundWithNoTimeLeftTimesOut() {
-        assertThat(failed(ask(Duration.ZERO, "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
+        assertThat(failed(requestVotes(Duration.ZERO, "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
     }
 
-    private RoundResult ask(Duration within, String... branches) {
+    private RoundResult requestVotes(Duration timeout, String... branches) {
         TransactionId id = core.id();
         core.apply(new Command.Begin(id, null, Duration.ofMinutes(10)));
         for (String branch : branches) {
@@ -279,7 +279,7 @@ class PrepareRoundTest {
         List<Branch> known = Objects.requireNonNull(core.applied().table().find(id))
                 .branches()
                 .all();
-        return round.ask(id, known, within, null);
+        return round.requestVotes(id, known, timeout, null);
     }
 
     private static RoundResult.Failed failed(RoundResult result) {

@@ -15,10 +15,10 @@ final class ScriptedGateway implements Gateway {
     final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
     interface Script {
-        CallResult answer(List<BranchKey> branches) throws InterruptedException;
+        CallResult respond(List<BranchKey> branches) throws InterruptedException;
     }
 
-    static Script word(String word) {
+    static Script returning(String word) {
         return branches -> new CallResult.Answered(branches.stream()
                 .map(key ->
                         new BranchResult(key.transaction().value(), key.branch().value(), word, null))
@@ -34,12 +34,12 @@ final class ScriptedGateway implements Gateway {
 
     @Override
     public CallResult post(Callback callback) {
-        String base = callback.base();
+        String baseUrl = callback.baseUrl();
         sent.add(callback);
         try {
-            return scripts.getOrDefault(base, word("done")).answer(callback.branches());
+            return scripts.getOrDefault(baseUrl, returning("done")).respond(callback.branches());
         } catch (InterruptedException ended) {
-            interrupted.add(base);
+            interrupted.add(baseUrl);
             return new CallResult.NoAnswer("interrupted");
         }
     }

@@ -18,33 +18,33 @@ import org.jspecify.annotations.Nullable;
 public final class SteppedDispatcher implements AppliedListener {
 
     /** The transport to participants, which responds later or never. */
-    public interface Calls {
-        void post(String base, List<Delivery> deliveries, Consumer<CallResult> then);
+    public interface Transport {
+        void post(String baseUrl, List<Delivery> deliveries, Consumer<CallResult> then);
     }
 
     /** The faults that a mutant injects here. */
-    public interface Breaks {
-        boolean forgetsWhatWasOutstanding();
+    public interface InjectedBugs {
+        boolean dropsOutstandingDeliveries();
 
-        boolean takesSilenceForDone();
+        boolean treatsTimeoutAsDone();
 
-        boolean takesRetryForDone();
+        boolean treatsRetryAsDone();
 
-        boolean takesHazardForDone();
+        boolean treatsHazardAsDone();
 
         boolean neverReports();
 
-        boolean tellsAnybodyFirst();
+        boolean sendsAbortToAnyInstance();
     }
 
     private final DispatchSettings settings;
     private final SteppedCircuits circuits;
     private final RandomGenerator random;
     private final Proposer proposer;
-    private final Calls calls;
+    private final Transport transport;
     private final Schedule schedule;
     private final BooleanSupplier losesTrack;
-    private final Breaks breaks;
+    private final InjectedBugs injectedBugs;
     private final List<List<Effect>> events = new ArrayList<>();
     private CoordinatorState latest = CoordinatorState.empty();
     private @Nullable DeliveryTerm term;
@@ -62,18 +62,18 @@ public final class SteppedDispatcher implements AppliedListener {
             SteppedCircuits circuits,
             RandomGenerator random,
             Proposer proposer,
-            Calls calls,
+            Transport transport,
             Schedule schedule,
             BooleanSupplier losesTrack,
-            Breaks breaks) {
+            InjectedBugs injectedBugs) {
         this.settings = settings;
         this.circuits = circuits;
         this.random = random;
         this.proposer = proposer;
-        this.calls = calls;
+        this.transport = transport;
         this.schedule = schedule;
         this.losesTrack = losesTrack;
-        this.breaks = breaks;
+        this.injectedBugs = injectedBugs;
     }
 
     /** Returns whether no delivery, report or timer is pending. */
@@ -81,8 +81,8 @@ public final class SteppedDispatcher implements AppliedListener {
         return term == null || (events.isEmpty() && !missed && term.size() == 0 && term.wakeAt() == Long.MAX_VALUE);
     }
 
-    private Effect broken(Effect effect) {
-        if (!(effect instanceof Effect.Deliver deliver) || !breaks.tellsAnybodyFirst()) {
+    private Effect mutate(Effect effect) {
+        if (!(effect instanceof Effect.Deliver deliver) || !injectedBugs.sendsAbortToAnyInstance()) {
             return effect;
         }
         Delivery it = deliver.delivery();
@@ -95,29 +95,29 @@ public final class SteppedDispatcher implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {
+    public void onApplied(List<Effect> effects, CoordinatorState after) {
         latest = after;
         if (term != null && !effects.isEmpty()) {
             if (losesTrack.getAsBoolean()) {
                 missed = true;
             } else {
-                events.add(effects.stream().map(this::broken).toList());
+                events.add(effects.stream().map(this::mutate).toList());
             }
-            stepSoon();
+            scheduleStep();
         }
     }
 
     @Override
-    public void leading(CoordinatorState state) {
+    public void onLeaderReady(CoordinatorState state) {
         latest = state;
         drop();
-        CoordinatorState from = breaks.forgetsWhatWasOutstanding() ? CoordinatorState.empty() : state;
-        term = new DeliveryTerm(new DeliveryPlan(settings, circuits.circuits, random), from, now());
-        stepSoon();
+        CoordinatorState from = injectedBugs.dropsOutstandingDeliveries() ? CoordinatorState.empty() : state;
+        term = new DeliveryTerm(new DeliveryPlan(settings, circuits.circuitBreakers, random), from, now());
+        scheduleStep();
     }
 
     @Override
-    public void notLeading() {
+    public void onNotLeader() {
         drop();
     }
 
@@ -129,7 +129,7 @@ public final class SteppedDispatcher implements AppliedListener {
         }
     }
 
-    private void stepSoon() {
+    private void scheduleStep() {
         if (!stepping) {
             stepping = true;
             schedule.after(1, this::step);
@@ -143,15 +143,15 @@ public final class SteppedDispatcher implements AppliedListener {
             return;
         }
         long now = now();
-        events.forEach(effects -> current.applied(effects, now));
+        events.forEach(effects -> current.onApplied(effects, now));
         events.clear();
         if (missed) {
             missed = false;
-            current.missed(latest, now);
+            current.reload(latest, now);
         }
         DeliveryPlan.Work work = current.next(now, latest);
         work.reports().forEach(report -> submit(current, report));
-        work.calls().forEach(call -> begin(current, call));
+        work.calls().forEach(deliveryCall -> begin(current, deliveryCall));
         wake(current.wakeAt());
     }
 
@@ -160,13 +160,13 @@ public final class SteppedDispatcher implements AppliedListener {
             wakeAt = at;
             schedule.after(Math.max(1, at - now()), () -> {
                 wakeAt = Long.MAX_VALUE;
-                stepSoon();
+                scheduleStep();
             });
         }
     }
 
     private void submit(DeliveryTerm of, DeliveryPlan.Report report) {
-        if (breaks.neverReports()) {
+        if (injectedBugs.neverReports()) {
             return;
         }
         var unused = proposer.submit(report.command()).whenComplete((reply, failure) -> {
@@ -174,30 +174,30 @@ public final class SteppedDispatcher implements AppliedListener {
             if (awaited != null) {
                 schedule.after(0, () -> {
                     if (term == of) {
-                        of.submitted(awaited, failure == null ? reply : null, now());
-                        stepSoon();
+                        of.onSubmitted(awaited, failure == null ? reply : null, now());
+                        scheduleStep();
                     }
                 });
             }
         });
     }
 
-    private void begin(DeliveryTerm of, Call call) {
-        calls.post(call.base(), call.deliveries(), result -> {
+    private void begin(DeliveryTerm of, DeliveryCall deliveryCall) {
+        transport.post(deliveryCall.baseUrl(), deliveryCall.deliveries(), result -> {
             if (term == of) {
-                of.ended(call, result, now()).forEach(report -> submit(of, broken(report, result)));
-                stepSoon();
+                of.onCallCompleted(deliveryCall, result, now()).forEach(report -> submit(of, mutate(report, result)));
+                scheduleStep();
             }
         });
     }
 
-    private DeliveryPlan.Report broken(DeliveryPlan.Report report, CallResult result) {
-        boolean silence = breaks.takesSilenceForDone() && result instanceof CallResult.NoAnswer;
+    private DeliveryPlan.Report mutate(DeliveryPlan.Report report, CallResult result) {
+        boolean noResponse = injectedBugs.treatsTimeoutAsDone() && result instanceof CallResult.NoAnswer;
         if (report.command() instanceof Command.ReportFailure failure
-                && (silence || (breaks.takesRetryForDone() && failure.error().startsWith("retry")))) {
+                && (noResponse || (injectedBugs.treatsRetryAsDone() && failure.error().startsWith("retry")))) {
             return new DeliveryPlan.Report(new Command.Acknowledge(failure.id(), failure.branch()), null);
         }
-        if (report.command() instanceof Command.ReportHazard hazard && breaks.takesHazardForDone()) {
+        if (report.command() instanceof Command.ReportHazard hazard && injectedBugs.treatsHazardAsDone()) {
             return new DeliveryPlan.Report(new Command.Acknowledge(hazard.id(), hazard.branch()), report.awaited());
         }
         return report;

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
 public final class SteppedRound implements Round {
 
     /** The transport to participants, which responds later or never. */
-    public interface Calls {
+    public interface Transport {
         void prepare(
-                String base,
+                String baseUrl,
                 @Nullable String instance,
                 List<BranchKey> branches,
-                Duration within,
+                Duration timeout,
                 Consumer<CallResult> then);
     }
 
     private final StateView view;
-    private final Calls calls;
+    private final Transport transport;
     private final SteppedCircuits circuits;
     private final DispatchSettings settings;
     private final Schedule schedule;
@@ -34,13 +34,13 @@ public final class SteppedRound implements Round {
 
     public SteppedRound(
             StateView view,
-            Calls calls,
+            Transport transport,
             SteppedCircuits circuits,
             DispatchSettings settings,
             Schedule schedule,
             RandomGenerator random) {
         this.view = view;
-        this.calls = calls;
+        this.transport = transport;
         this.circuits = circuits;
         this.settings = settings;
         this.schedule = schedule;
@@ -48,19 +48,19 @@ public final class SteppedRound implements Round {
     }
 
     /** A round in progress. */
-    private static final class Running {
+    private static final class ActiveRound {
         final VoteCount count;
         final Consumer<RoundResult> then;
         boolean over;
 
-        Running(int expected, Consumer<RoundResult> then) {
+        ActiveRound(int expected, Consumer<RoundResult> then) {
             this.count = new VoteCount(expected);
             this.then = then;
         }
 
-        void take(VoteEvent news) {
+        void take(VoteEvent event) {
             if (!over) {
-                end(count.take(news));
+                end(count.record(event));
             }
         }
 
@@ -73,37 +73,37 @@ public final class SteppedRound implements Round {
     }
 
     @Override
-    public void ask(TransactionId id, List<Branch> branches, Duration within, Consumer<RoundResult> then) {
-        long end = schedule.nanos() + within.toNanos();
-        Running round = new Running(branches.size(), then);
-        PrepareRound.byTarget(branches).forEach((target, asked) -> {
-            Rotation rotation = new Rotation(target, random.nextInt(1 << 20));
-            step(round, new VotePlan(id, target, asked, end, settings, circuits.circuits, rotation));
+    public void requestVotes(TransactionId id, List<Branch> branches, Duration timeout, Consumer<RoundResult> then) {
+        long end = schedule.nanos() + timeout.toNanos();
+        ActiveRound round = new ActiveRound(branches.size(), then);
+        PrepareRound.byTarget(branches).forEach((target, requested) -> {
+            InstanceSelector instanceSelector = new InstanceSelector(target, random.nextInt(1 << 20));
+            step(round, new VotePlan(id, target, requested, end, settings, circuits.circuitBreakers, instanceSelector));
         });
-        schedule.after(within.toMillis() + 1, () -> round.end(round.over ? null : round.count.timeOver()));
+        schedule.after(timeout.toMillis() + 1, () -> round.end(round.over ? null : round.count.timeoutResult()));
     }
 
-    private void step(Running round, VotePlan plan) {
+    private void step(ActiveRound round, VotePlan plan) {
         if (round.over) {
             return;
         }
         VotePlan.Step step = plan.next(view.applied(), schedule.nanos(), now());
         switch (step) {
             case VotePlan.Step.Post post ->
-                calls.prepare(
-                        post.base(),
+                transport.prepare(
+                        post.baseUrl(),
                         post.instance(),
                         post.branches(),
-                        post.within(),
-                        result -> ended(round, plan, post, result));
-            case VotePlan.Step.Pause pause -> schedule.after(pause.nanos() / 1_000_000 + 1, () -> step(round, plan));
-            case VotePlan.Step.Unreachable unreachable -> round.take(unreachable.news());
-            case VotePlan.Step.Over over -> {}
+                        post.callTimeout(),
+                        result -> onCallCompleted(round, plan, post, result));
+            case VotePlan.Step.Sleep sleep -> schedule.after(sleep.nanos() / 1_000_000 + 1, () -> step(round, plan));
+            case VotePlan.Step.Unreachable unreachable -> round.take(unreachable.event());
+            case VotePlan.Step.Done done -> {}
         }
     }
 
-    private void ended(Running round, VotePlan plan, VotePlan.Step.Post post, CallResult result) {
-        plan.ended(post, result, view.applied(), schedule.nanos(), now()).forEach(round::take);
+    private void onCallCompleted(ActiveRound round, VotePlan plan, VotePlan.Step.Post post, CallResult result) {
+        plan.onCallCompleted(post, result, view.applied(), schedule.nanos(), now()).forEach(round::take);
         step(round, plan);
     }
 

@@ -55,10 +55,10 @@ class UndeliveredMemoryTest {
         }
         DeliveryPlan plan = new DeliveryPlan(
                 DispatchSettings.DEFAULT,
-                new Circuits(CircuitSettings.DEFAULT, InstantSource.fixed(now.instant())),
+                new CircuitBreakers(CircuitSettings.DEFAULT, InstantSource.fixed(now.instant())),
                 new Random(1));
         DeliveryTerm term = new DeliveryTerm(plan, state, now.millis());
-        for (int read = 0; read < COUNT; read += Inheritance.PART) {
+        for (int read = 0; read < COUNT; read += BacklogScan.CHUNK_SIZE) {
             term.next(now.millis(), state);
         }
         assertThat(term.size()).isEqualTo(2 * COUNT);

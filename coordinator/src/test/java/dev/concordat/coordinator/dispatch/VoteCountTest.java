@@ -19,9 +19,9 @@ class VoteCountTest {
 
     @Test
     void theLastVoteEndsTheRound() {
-        assertThat(count.take(voted(ONE, Vote.PREPARED))).isNull();
+        assertThat(count.record(voted(ONE, Vote.PREPARED))).isNull();
 
-        RoundResult result = count.take(voted(TWO, Vote.READ_ONLY));
+        RoundResult result = count.record(voted(TWO, Vote.READ_ONLY));
 
         assertThat(result)
                 .isInstanceOfSatisfying(RoundResult.Unanimous.class, unanimous -> assertThat(unanimous.votes())
@@ -31,14 +31,14 @@ class VoteCountTest {
 
     @Test
     void duplicateVoteCountsOnce() {
-        assertThat(count.take(voted(ONE, Vote.PREPARED))).isNull();
+        assertThat(count.record(voted(ONE, Vote.PREPARED))).isNull();
 
-        assertThat(count.take(voted(ONE, Vote.PREPARED))).isNull();
+        assertThat(count.record(voted(ONE, Vote.PREPARED))).isNull();
     }
 
     @Test
     void refusalEndsTheRoundImmediately() {
-        RoundResult result = count.take(new VoteEvent.Voted(ONE, Vote.REFUSED, "no funds"));
+        RoundResult result = count.record(new VoteEvent.Voted(ONE, Vote.REFUSED, "no funds"));
 
         assertThat(result).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
             assertThat(failed.reason()).isEqualTo(AbortReason.VOTE_REFUSED);
@@ -49,19 +49,19 @@ class VoteCountTest {
 
     @Test
     void refusalFailsTheRoundEvenAsTheLastVote() {
-        count.take(voted(ONE, Vote.PREPARED));
+        count.record(voted(ONE, Vote.PREPARED));
 
-        assertThat(count.take(voted(TWO, Vote.REFUSED)))
+        assertThat(count.record(voted(TWO, Vote.REFUSED)))
                 .isInstanceOfSatisfying(RoundResult.Failed.class, failed -> assertThat(failed.detail())
                         .isEqualTo("branch 2 refused"));
     }
 
     @Test
     void unreachableTargetEndsTheRoundWithTheVotesSoFar() {
-        count.take(voted(ONE, Vote.PREPARED));
+        count.record(voted(ONE, Vote.PREPARED));
 
-        RoundResult result = count.take(
-                new VoteEvent.Unreachable(new Target(new ParticipantName("bank-b"), null), "connection refused"));
+        RoundResult result = count.record(
+                new VoteEvent.Unreachable(new CallTarget(new ParticipantName("bank-b"), null), "connection refused"));
 
         assertThat(result).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
             assertThat(failed.reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
@@ -72,9 +72,9 @@ class VoteCountTest {
 
     @Test
     void timeoutRecordsNoVoteForUnresponsiveBranches() {
-        count.take(voted(ONE, Vote.PREPARED));
+        count.record(voted(ONE, Vote.PREPARED));
 
-        assertThat(count.timeOver()).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
+        assertThat(count.timeoutResult()).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
             assertThat(failed.reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
             assertThat(failed.detail()).isEqualTo("1 of 2 branches gave no usable vote");
             assertThat(failed.votes()).containsOnlyKeys(ONE);
@@ -86,7 +86,7 @@ class VoteCountTest {
         IllegalArgumentException fault = new IllegalArgumentException("a fault");
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> count.take(new VoteEvent.Broken(fault)))
+                .isThrownBy(() -> count.record(new VoteEvent.Failed(fault)))
                 .withCause(fault);
     }
 

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.dispatch.VotePlan.Step;
-import dev.concordat.coordinator.runtime.Circuit;
+import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.ParticipantName;
@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 /** Tests the sequence of steps that requests votes from one target. {@link PrepareRoundTest} covers their execution. */
 class VotePlanTest {
 
-    private static final Target BANK = new Target(new ParticipantName("bank"), null);
+    private static final CallTarget BANK = new CallTarget(new ParticipantName("bank"), null);
     private static final CallResult REFUSED = new CallResult.NotReached("connection refused");
-    private static final CallResult SILENCE = new CallResult.NoAnswer("no answer");
+    private static final CallResult NO_RESPONSE = new CallResult.NoAnswer("no answer");
     private static final CallResult UNUSABLE = new CallResult.Unusable("status 500");
     private static final CallResult NOT_CALLED = new CallResult.NotCalled("no connection to spare");
     private static final long BEGIN = Long.MAX_VALUE - 77;
     private static final long END = BEGIN + Duration.ofSeconds(10).toNanos();
 
     private final FakeCore core = new FakeCore();
-    private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
     private final TransactionId id = core.id();
     private long nanos = BEGIN;
 
@@ -44,8 +44,8 @@ class VotePlanTest {
     }
 
     private VotePlan of(List<String> branches) {
-        List<BranchId> asked = branches.stream().map(BranchId::new).toList();
-        return new VotePlan(id, BANK, asked, END, DispatchSettings.DEFAULT, circuits, new Rotation(BANK, 0));
+        List<BranchId> requested = branches.stream().map(BranchId::new).toList();
+        return new VotePlan(id, BANK, requested, END, DispatchSettings.DEFAULT, circuitBreakers, new InstanceSelector(BANK, 0));
     }
 
     private Step next(VotePlan plan) {
@@ -60,15 +60,15 @@ class VotePlanTest {
 
     private Duration pause(VotePlan plan) {
         Step step = next(plan);
-        assertThat(step).isInstanceOf(Step.Pause.class);
-        return Duration.ofNanos(((Step.Pause) step).nanos());
+        assertThat(step).isInstanceOf(Step.Sleep.class);
+        return Duration.ofNanos(((Step.Sleep) step).nanos());
     }
 
     private List<VoteEvent.Voted> end(VotePlan plan, Step.Post post, CallResult result) {
-        return plan.ended(post, result, core.applied(), nanos, core.now);
+        return plan.onCallCompleted(post, result, core.applied(), nanos, core.now);
     }
 
-    private CallResult answered(String... branchesAndWords) {
+    private CallResult responded(String... branchesAndWords) {
         List<BranchResult> results = new ArrayList<>();
         for (int i = 0; i < branchesAndWords.length; i += 2) {
             results.add(new BranchResult(id.value(), branchesAndWords[i], branchesAndWords[i + 1], "text"));
@@ -103,7 +103,7 @@ class VotePlanTest {
         void reportsAVoteAndDoesNotRequestItAgain() {
             VotePlan plan = of("1", "2");
 
-            List<VoteEvent.Voted> voted = end(plan, post(plan), answered("1", "prepared"));
+            List<VoteEvent.Voted> voted = end(plan, post(plan), responded("1", "prepared"));
 
             assertThat(voted).containsExactly(new VoteEvent.Voted(new BranchId("1"), Vote.PREPARED, "text"));
             assertThat(pause(plan)).isPositive();
@@ -114,17 +114,17 @@ class VotePlanTest {
         void planEndsWhenAllBranchesHaveVoted() {
             VotePlan plan = of("1", "2");
 
-            end(plan, post(plan), answered("1", "prepared", "2", "read-only"));
+            end(plan, post(plan), responded("1", "prepared", "2", "read-only"));
 
-            assertThat(next(plan)).isEqualTo(new Step.Over());
+            assertThat(next(plan)).isEqualTo(new Step.Done());
         }
 
         @Test
         void unknownResultIsNotAVote() {
             VotePlan plan = of("1");
 
-            assertThat(end(plan, post(plan), answered("1", "maybe"))).isEmpty();
-            assertThat(next(plan)).isInstanceOf(Step.Pause.class);
+            assertThat(end(plan, post(plan), responded("1", "maybe"))).isEmpty();
+            assertThat(next(plan)).isInstanceOf(Step.Sleep.class);
         }
 
         @Test
@@ -135,18 +135,18 @@ class VotePlanTest {
 
             nanos = END;
 
-            assertThat(next(plan)).isEqualTo(new Step.Over());
+            assertThat(next(plan)).isEqualTo(new Step.Done());
         }
     }
 
     @Nested
-    class Resting {
+    class BackingOff {
 
         @Test
         void pausesGrowToOneSecondForAnyKindOfFailure() {
             VotePlan plan = of("1");
             List<Long> pauses = new ArrayList<>();
-            for (CallResult result : List.of(UNUSABLE, SILENCE, answered(), UNUSABLE, UNUSABLE, UNUSABLE, UNUSABLE)) {
+            for (CallResult result : List.of(UNUSABLE, NO_RESPONSE, responded(), UNUSABLE, UNUSABLE, UNUSABLE, UNUSABLE)) {
                 end(plan, post(plan), result);
                 pauses.add(pause(plan).toMillis());
             }
@@ -174,7 +174,7 @@ class VotePlanTest {
             Step.Post second = post(plan);
             end(plan, second, REFUSED);
 
-            assertThat(second.base()).isNotEqualTo(first.base());
+            assertThat(second.baseUrl()).isNotEqualTo(first.baseUrl());
             assertThat(pause(plan)).isEqualTo(Duration.ofMillis(50));
         }
 
@@ -183,7 +183,7 @@ class VotePlanTest {
             core.register("bank", "2", "http://localhost:2");
             VotePlan plan = of("1");
             end(plan, post(plan), REFUSED);
-            end(plan, post(plan), answered());
+            end(plan, post(plan), responded());
 
             assertThat(pause(plan)).isEqualTo(Duration.ofMillis(50));
             end(plan, post(plan), REFUSED);
@@ -192,9 +192,9 @@ class VotePlanTest {
     }
 
     @Nested
-    class OutOfReach {
+    class WhenUnreachable {
 
-        private void later(Duration time) {
+        private void advance(Duration time) {
             nanos += time.toNanos();
         }
 
@@ -207,9 +207,9 @@ class VotePlanTest {
         void targetIsUnreachableAfterConnectionsFailForTheTimeout() {
             VotePlan plan = of("1");
             failOnce(plan, REFUSED);
-            later(DispatchSettings.DEFAULT.unreachableAfter().minusNanos(1));
+            advance(DispatchSettings.DEFAULT.unreachableAfter().minusNanos(1));
             failOnce(plan, REFUSED);
-            later(Duration.ofNanos(1));
+            advance(Duration.ofNanos(1));
             end(plan, post(plan), REFUSED);
 
             assertThat(next(plan))
@@ -220,7 +220,7 @@ class VotePlanTest {
         void unsentCallDoesNotResetTheUnreachableTimer() {
             VotePlan plan = of("1");
             failOnce(plan, REFUSED);
-            later(DispatchSettings.DEFAULT.unreachableAfter());
+            advance(DispatchSettings.DEFAULT.unreachableAfter());
             failOnce(plan, NOT_CALLED);
             end(plan, post(plan), REFUSED);
 
@@ -230,63 +230,63 @@ class VotePlanTest {
 
         @Test
         void callTimeoutResetsTheUnreachableTimer() {
-            assertIsTakenForThere(SILENCE);
+            assertCountsAsReachable(NO_RESPONSE);
         }
 
         @Test
         void responseResetsTheUnreachableTimer() {
-            assertIsTakenForThere(answered());
+            assertCountsAsReachable(responded());
         }
 
         @Test
         void errorResponseResetsTheUnreachableTimer() {
-            assertIsTakenForThere(UNUSABLE);
+            assertCountsAsReachable(UNUSABLE);
         }
 
-        private void assertIsTakenForThere(CallResult heard) {
+        private void assertCountsAsReachable(CallResult received) {
             VotePlan plan = of("1");
             failOnce(plan, REFUSED);
-            later(DispatchSettings.DEFAULT.unreachableAfter());
-            failOnce(plan, heard);
+            advance(DispatchSettings.DEFAULT.unreachableAfter());
+            failOnce(plan, received);
             failOnce(plan, REFUSED);
         }
 
         @Test
         void callTimeoutsAloneDoNotMakeATargetUnreachable() {
             VotePlan plan = of("1");
-            failOnce(plan, SILENCE);
-            later(DispatchSettings.DEFAULT.unreachableAfter());
+            failOnce(plan, NO_RESPONSE);
+            advance(DispatchSettings.DEFAULT.unreachableAfter());
 
-            failOnce(plan, SILENCE);
+            failOnce(plan, NO_RESPONSE);
         }
 
         @Test
         void participantWithoutInstancesBecomesUnreachable() {
-            Target nobody = new Target(new ParticipantName("nobody"), null);
+            CallTarget unregistered = new CallTarget(new ParticipantName("nobody"), null);
             VotePlan plan = new VotePlan(
                     id,
-                    nobody,
+                    unregistered,
                     List.of(new BranchId("1")),
                     END,
                     DispatchSettings.DEFAULT,
-                    circuits,
-                    new Rotation(nobody, 0));
+                    circuitBreakers,
+                    new InstanceSelector(unregistered, 0));
             assertThat(pause(plan)).isEqualTo(Duration.ofMillis(50));
-            later(DispatchSettings.DEFAULT.unreachableAfter());
+            advance(DispatchSettings.DEFAULT.unreachableAfter());
 
             assertThat(next(plan))
-                    .isEqualTo(new Step.Unreachable(new VoteEvent.Unreachable(nobody, "no instance is registered")));
+                    .isEqualTo(new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "no instance is registered")));
         }
     }
 
     @Nested
-    class TheCircuit {
+    class WithCircuitBreaker {
 
         private void open() {
             for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
-                circuits.notReached(BANK);
+                circuitBreakers.recordFailure(BANK);
             }
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.OPEN);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.OPEN);
         }
 
         /** Half-opens the circuit, so that exactly one call probes the target. */
@@ -314,18 +314,18 @@ class VotePlanTest {
                 assertThat(pause(plan)).isPositive();
             }
 
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.OPEN);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.OPEN);
         }
 
         @Test
         void otherFailuresDoNotOpenTheCircuit() {
             VotePlan plan = of("1");
-            for (CallResult result : List.of(SILENCE, UNUSABLE, SILENCE, UNUSABLE, SILENCE, SILENCE, SILENCE)) {
+            for (CallResult result : List.of(NO_RESPONSE, UNUSABLE, NO_RESPONSE, UNUSABLE, NO_RESPONSE, NO_RESPONSE, NO_RESPONSE)) {
                 end(plan, post(plan), result);
                 assertThat(pause(plan)).isPositive();
             }
 
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.CLOSED);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.CLOSED);
         }
 
         @Test
@@ -333,27 +333,27 @@ class VotePlanTest {
             halfOpen();
             VotePlan plan = of("1");
 
-            end(plan, post(plan), answered("1", "prepared"));
+            end(plan, post(plan), responded("1", "prepared"));
 
-            assertThat(circuits.of(BANK)).isEqualTo(Circuit.CLOSED);
+            assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.CLOSED);
         }
 
         @Test
         void inconclusiveCallLeavesTheCircuitUnchanged() {
             halfOpen();
-            for (CallResult nothing : List.of(SILENCE, UNUSABLE, NOT_CALLED)) {
+            for (CallResult nothing : List.of(NO_RESPONSE, UNUSABLE, NOT_CALLED)) {
                 VotePlan plan = of("1");
                 end(plan, post(plan), nothing);
-                assertThat(circuits.of(BANK)).isEqualTo(Circuit.HALF_OPEN);
-                assertThat(circuits.tryAcquire(BANK))
+                assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.HALF_OPEN);
+                assertThat(circuitBreakers.tryAcquire(BANK))
                         .as("another call may look")
                         .isTrue();
-                circuits.release(BANK);
+                circuitBreakers.release(BANK);
             }
             VotePlan plan = of("1");
-            assertThat(post(plan).base()).isNotEmpty();
-            plan.broken();
-            assertThat(circuits.tryAcquire(BANK)).isTrue();
+            assertThat(post(plan).baseUrl()).isNotEmpty();
+            plan.onCallError();
+            assertThat(circuitBreakers.tryAcquire(BANK)).isTrue();
         }
     }
 
@@ -362,12 +362,12 @@ class VotePlanTest {
         core.register("bank", "2", "http://localhost:2");
         VotePlan plan = of("1");
         Step.Post failed = post(plan);
-        end(plan, failed, SILENCE);
+        end(plan, failed, NO_RESPONSE);
         Step.Post other = post(plan);
-        assertThat(other.base()).isNotEqualTo(failed.base());
-        end(plan, other, answered());
+        assertThat(other.baseUrl()).isNotEqualTo(failed.baseUrl());
+        end(plan, other, responded());
         assertThat(pause(plan)).isPositive();
 
-        assertThat(post(plan).base()).isEqualTo(other.base());
+        assertThat(post(plan).baseUrl()).isEqualTo(other.baseUrl());
     }
 }

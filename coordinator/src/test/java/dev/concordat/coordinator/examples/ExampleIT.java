@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExampleIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -54,16 +54,16 @@ class ExampleIT {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(UnpackedJar.of(ROOT.resolve("coordinator/target/concordat-coordinator.jar"))
-                .words());
+                .arguments());
         command.addAll(List.of(
                 "--server.port=" + port,
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
                 "--concordat.data-dir=" + directory.resolve("data")));
         launch("coordinator", command);
-        await().atMost(PATIENCE).until(() -> status(coordinator + "/actuator/health/readiness") == 200);
+        await().atMost(TIMEOUT).until(() -> status(coordinator + "/actuator/health/readiness") == 200);
         north = participant("north");
         south = participant("south");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> get(coordinator + "/v1/participants").contains("\"south\"")
                         && get(coordinator + "/v1/participants").contains("\"north\""));
     }
@@ -87,7 +87,7 @@ class ExampleIT {
         // North would vote yes, but south has too little. Participants that voted yes receive the abort in the
         // background.
         assertThat(order(1, 7)).contains("transaction-aborted").contains("vote-refused");
-        await().atMost(PATIENCE).until(() -> get(north + "/").contains("\"inDoubt\": 0"));
+        await().atMost(TIMEOUT).until(() -> get(north + "/").contains("\"inDoubt\": 0"));
         assertThat(get(north + "/")).contains("\"items\": 7");
         assertThat(get(south + "/")).contains("\"items\": 6").contains("\"inDoubt\": 0");
 

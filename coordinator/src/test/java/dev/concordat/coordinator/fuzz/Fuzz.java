@@ -39,7 +39,7 @@ public final class Fuzz {
     }
 
     /** Runs the task and asserts that this thread allocates at most the given number of bytes for it. */
-    public static <T> T within(long bytes, Callable<T> task) throws Exception {
+    public static <T> T withAllocationLimit(long bytes, Callable<T> task) throws Exception {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
             T result = task.call();
@@ -51,10 +51,10 @@ public final class Fuzz {
         }
     }
 
-    private static void checkAllocated(long before, long bound) {
+    private static void checkAllocated(long before, long limit) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
-        if (allocated > bound) {
-            throw new AssertionError("it allocated " + allocated + " bytes, and " + bound + " are the bound");
+        if (allocated > limit) {
+            throw new AssertionError("it allocated " + allocated + " bytes, and " + limit + " are the bound");
         }
     }
 

@@ -54,7 +54,7 @@ public final class JsonMutator {
         String name = names.get(random.nextInt(names.size()));
         switch (random.nextInt(6)) {
             case 0 -> object.remove(name);
-            case 1 -> object.set(HostileTexts.any(random), value(random));
+            case 1 -> object.set(FuzzStrings.any(random), value(random));
             case 2 -> object.set(name.toUpperCase(Locale.ROOT), object.get(name));
             default -> object.set(name, changed(object.get(name), random));
         }
@@ -85,7 +85,7 @@ public final class JsonMutator {
             case 3 -> NODES.numberNode(new BigDecimal("-1.5e300"));
             case 4 -> NODES.arrayNode();
             case 5 -> NODES.objectNode();
-            default -> NODES.stringNode(HostileTexts.any(random));
+            default -> NODES.stringNode(FuzzStrings.any(random));
         };
     }
 

@@ -105,7 +105,7 @@ public final class MessageMutator {
             case BOOLEAN -> random.nextBoolean();
             case FLOAT -> Float.NaN;
             case DOUBLE -> Double.NaN;
-            case STRING -> random.nextInt(4) == 0 ? present + HostileTexts.any(random) : HostileTexts.any(random);
+            case STRING -> random.nextInt(4) == 0 ? present + FuzzStrings.any(random) : FuzzStrings.any(random);
             case BYTE_STRING -> ByteString.copyFrom(ByteMutator.mutate(((ByteString) present).toByteArray(), random));
             case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(-1, 12));
             case MESSAGE -> throw new IllegalArgumentException("a message has fields of its own");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends bytes that an HTTP client would refuse to send, each time over a new connection, and reads the response. */
 public final class RawHttp {
 
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final int port;
 
@@ -29,16 +29,16 @@ public final class RawHttp {
      * @param status 0 if there was none
      * @param headers names in lower case
      */
-    public record Answer(int status, Map<String, String> headers, String body) {}
+    public record Response(int status, Map<String, String> headers, String body) {}
 
     /**
      * Sends the request, closes the output, and reads until the server closes the connection.
      *
      * @throws SocketException if the connection breaks before any byte is received
      */
-    public Answer exchange(byte[] request) throws IOException {
+    public Response exchange(byte[] request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             // A server may respond and close while undeclared bytes are still being sent, such as a body without a
             // length.
             SocketException broken = null;
@@ -57,16 +57,16 @@ public final class RawHttp {
             if (broken != null && received.size() == 0) {
                 throw broken;
             }
-            return answer(received.toByteArray());
+            return parse(received.toByteArray());
         }
     }
 
-    private static Answer answer(byte[] bytes) throws IOException {
+    private static Response parse(byte[] bytes) throws IOException {
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         String first = line(in);
         if (first == null || !first.startsWith("HTTP/")) {
             // The connection was closed, or the response has no status line, as in HTTP 0.9.
-            return new Answer(0, Map.of(), new String(bytes, StandardCharsets.UTF_8));
+            return new Response(0, Map.of(), new String(bytes, StandardCharsets.UTF_8));
         }
         int status = Integer.parseInt(first.split(" ", 3)[1]);
         Map<String, String> headers = new LinkedHashMap<>();
@@ -77,12 +77,12 @@ public final class RawHttp {
                     line.substring(colon + 1).strip());
         }
         if (status == 100) {
-            return answer(in.readAllBytes());
+            return parse(in.readAllBytes());
         }
         byte[] body = "chunked".equals(headers.get("transfer-encoding"))
                 ? chunks(in)
                 : content(in, headers.get("content-length"));
-        return new Answer(status, headers, new String(body, StandardCharsets.UTF_8));
+        return new Response(status, headers, new String(body, StandardCharsets.UTF_8));
     }
 
     /** Reads only this response's body: a mutation can split a request into two, each with its own response. */

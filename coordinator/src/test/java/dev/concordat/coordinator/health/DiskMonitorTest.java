@@ -11,40 +11,40 @@ class DiskMonitorTest {
 
     private final NodeVitals vitals = new NodeVitals();
     private long free = 1_000;
-    private final DiskMonitor floor = new DiskMonitor(Path.of("/data"), 80, () -> free, vitals);
+    private final DiskMonitor monitor = new DiskMonitor(Path.of("/data"), 80, () -> free, vitals);
 
     @Test
     void ampleFreeSpaceIsNotLow() throws IOException {
-        assertThat(floor.check()).isFalse();
-        assertThat(vitals.diskIsLow()).isFalse();
+        assertThat(monitor.check()).isFalse();
+        assertThat(vitals.isDiskLow()).isFalse();
     }
 
     @Test
     void requestsOneSnapshotNearTheThreshold() throws IOException {
         free = 159;
-        assertThat(floor.check()).isTrue();
-        assertThat(floor.check()).isFalse();
-        assertThat(vitals.diskIsLow()).isFalse();
+        assertThat(monitor.check()).isTrue();
+        assertThat(monitor.check()).isFalse();
+        assertThat(vitals.isDiskLow()).isFalse();
     }
 
     @Test
     void diskStaysLowUntilFreeSpaceExceedsTheThresholdByAnEighth() throws IOException {
         free = 79;
-        floor.check();
-        assertThat(vitals.diskIsLow()).isTrue();
+        monitor.check();
+        assertThat(vitals.isDiskLow()).isTrue();
 
         free = 89;
-        floor.check();
-        assertThat(vitals.diskIsLow()).isTrue();
+        monitor.check();
+        assertThat(vitals.isDiskLow()).isTrue();
 
         free = 90;
-        floor.check();
-        assertThat(vitals.diskIsLow()).isFalse();
+        monitor.check();
+        assertThat(vitals.isDiskLow()).isFalse();
     }
 
     @Test
     void messageNamesTheDirectoryTheFreeSpaceAndTheProperty() throws IOException {
-        floor.check();
+        monitor.check();
 
         assertThat(Objects.requireNonNull(vitals.disk()).explanation())
                 .contains("/data")

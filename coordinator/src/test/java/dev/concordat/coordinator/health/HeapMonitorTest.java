@@ -10,10 +10,10 @@ class HeapMonitorTest {
 
     private final NodeVitals vitals = new NodeVitals();
     private final Heap heap = new Heap();
-    private final HeapMonitor floor = new HeapMonitor(heap, vitals);
+    private final HeapMonitor monitor = new HeapMonitor(heap, vitals);
 
     /** A fake heap of size 400, so that the threshold is 100. */
-    private static final class Heap implements HeapMonitor.Probe {
+    private static final class Heap implements HeapMonitor.HeapProbe {
         private long alive;
         private long garbage;
         private long nanos;
@@ -45,7 +45,7 @@ class HeapMonitorTest {
 
     private boolean isLowAfter(Duration time) {
         heap.nanos += time.toNanos();
-        floor.check();
+        monitor.check();
         return Objects.requireNonNull(vitals.heap()).low();
     }
 

@@ -18,18 +18,18 @@ class ActionFileTest {
     private Path directory;
 
     /** Simulates a restart: the backlog contains only the contents of the directory. */
-    private Backlog start() {
-        return new Backlog(new ActionFile(directory.resolve("node.actions"), new JsonMapper()));
+    private HistoryQueue start() {
+        return new HistoryQueue(new ActionFile(directory.resolve("node.actions"), new JsonMapper()));
     }
 
-    private static List<String> known(Backlog backlog) {
-        backlog.leading(1);
-        return backlog.actions().stream().map(Action::action).toList();
+    private static List<String> known(HistoryQueue historyQueue) {
+        historyQueue.onLeaderReady(1);
+        return historyQueue.actions().stream().map(OperatorAction::action).toList();
     }
 
     @Test
     void savesActionsBeforeASnapshotTruncatesTheLog() {
-        Ledger log = new Ledger(start());
+        ManualClockLog log = new ManualClockLog(start());
         log.apply(new Command.RecordAction("ann", "backup", "n1", null));
 
         log.takeSnapshot();
@@ -39,24 +39,24 @@ class ActionFileTest {
 
     @Test
     void deduplicatesActionsReplayedFromTheLog() {
-        Ledger log = new Ledger(start());
+        ManualClockLog log = new ManualClockLog(start());
         log.apply(new Command.RecordAction("ann", "backup", "n1", null));
         log.takeSnapshot();
 
-        Backlog restarted = start();
-        new Ledger(restarted).apply(new Command.RecordAction("ann", "backup", "n1", null));
+        HistoryQueue restarted = start();
+        new ManualClockLog(restarted).apply(new Command.RecordAction("ann", "backup", "n1", null));
 
         assertThat(known(restarted)).containsExactly("backup");
     }
 
     @Test
     void removesActionsOnceTheyAreInTheHistory() {
-        Backlog backlog = start();
-        new Ledger(backlog).apply(new Command.RecordAction("ann", "backup", "n1", null));
-        backlog.keepActions();
-        backlog.leading(1);
-        backlog.recorded(backlog.actions());
-        backlog.keepActions();
+        HistoryQueue historyQueue = start();
+        new ManualClockLog(historyQueue).apply(new Command.RecordAction("ann", "backup", "n1", null));
+        historyQueue.saveActions();
+        historyQueue.onLeaderReady(1);
+        historyQueue.markRecorded(historyQueue.actions());
+        historyQueue.saveActions();
 
         assertThat(known(start())).isEmpty();
     }

@@ -38,11 +38,11 @@ import org.junit.jupiter.api.Timeout;
 class HistoryIT {
 
     private static final Duration LONG = Duration.ofDays(10_000);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private HistorySite site = new HistorySite(database, LONG);
-    private Ledger log = new Ledger(site.backlog());
+    private HistoryFixture site = new HistoryFixture(database, LONG);
+    private ManualClockLog log = new ManualClockLog(site.backlog());
 
     @BeforeEach
     void lead() {
@@ -55,7 +55,7 @@ class HistoryIT {
     }
 
     private static TransactionSearch all(int limit, @Nullable TransactionId after) {
-        return new TransactionSearch(new Span(null, null), null, null, null, null, null, limit, after);
+        return new TransactionSearch(new TimeRange(null, null), null, null, null, null, null, limit, after);
     }
 
     private List<String> found(TransactionSearch search) {
@@ -65,12 +65,12 @@ class HistoryIT {
     }
 
     private @Nullable HistoryView shown(TransactionId id) {
-        HistoryReader.Found found = site.reader().find(id);
-        return found == null ? null : found.transaction();
+        HistoryReader.StoredTransaction storedTransaction = site.reader().find(id);
+        return storedTransaction == null ? null : storedTransaction.transaction();
     }
 
     private void awaitRows(int count) {
-        await().atMost(PATIENCE).until(() -> count("select count(*) from history_transaction") == count);
+        await().atMost(TIMEOUT).until(() -> count("select count(*) from history_transaction") == count);
     }
 
     private long count(String sql) throws SQLException {
@@ -108,34 +108,34 @@ class HistoryIT {
         assertThat(view)
                 .usingRecursiveComparison()
                 .ignoringFields("recordedAt", "summary")
-                .isEqualTo(new dev.concordat.coordinator.rest.Views(Instant::now).of(log.finished(id)));
+                .isEqualTo(new dev.concordat.coordinator.rest.ViewMapper(Instant::now).of(log.finished(id)));
         assertThat(shown(log.newId())).isNull();
     }
 
     @Test
     void yesterdaysTransactionLinksToItsTrace() {
         TransactionId id = log.commit("bank-a");
-        log.pass(Duration.ofDays(1));
+        log.advance(Duration.ofDays(1));
         awaitRows(1);
-        assertThat(shown(id)).extracting(HistoryView::trace).isEqualTo(Ledger.TRACE.traceId());
+        assertThat(shown(id)).extracting(HistoryView::trace).isEqualTo(ManualClockLog.TRACE.traceId());
     }
 
     @Test
     void everyCriterionFindsItsMatchingTransactions() {
         TransactionId plain = log.commit("bank-a");
-        TransactionId named = log.pass(Duration.ofDays(1)).commitNamed("order", "bank-a", "bank-b");
-        TransactionId aborted = log.pass(Duration.ofDays(1)).abort(Vote.REFUSED, "bank-b");
+        TransactionId named = log.advance(Duration.ofDays(1)).commitNamed("order", "bank-a", "bank-b");
+        TransactionId aborted = log.advance(Duration.ofDays(1)).abort(Vote.REFUSED, "bank-b");
         awaitRows(3);
-        Span always = new Span(null, null);
+        TimeRange always = new TimeRange(null, null);
         Instant second = named.createdAt();
         ParticipantName bankA = new ParticipantName("bank-a");
         assertThat(found(all(10, null))).containsExactly(aborted.value(), named.value(), plain.value());
-        assertThat(found(new TransactionSearch(new Span(second, null), null, null, null, null, null, 10, null)))
+        assertThat(found(new TransactionSearch(new TimeRange(second, null), null, null, null, null, null, 10, null)))
                 .containsExactly(aborted.value(), named.value());
-        assertThat(found(new TransactionSearch(new Span(null, second), null, null, null, null, null, 10, null)))
+        assertThat(found(new TransactionSearch(new TimeRange(null, second), null, null, null, null, null, 10, null)))
                 .containsExactly(plain.value());
         assertThat(found(new TransactionSearch(
-                        new Span(second, second.plusMillis(1)), null, null, null, null, null, 10, null)))
+                        new TimeRange(second, second.plusMillis(1)), null, null, null, null, null, 10, null)))
                 .containsExactly(named.value());
         assertThat(found(new TransactionSearch(always, Status.ABORTED, null, null, null, null, 10, null)))
                 .containsExactly(aborted.value());
@@ -153,7 +153,7 @@ class HistoryIT {
     void pagingStaysConsistentWhileTransactionsAreAdded() {
         List<String> before = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
-            before.add(log.pass(Duration.ofHours(3)).commit("bank-a").value());
+            before.add(log.advance(Duration.ofHours(3)).commit("bank-a").value());
         }
         awaitRows(25);
         Collections.reverse(before);
@@ -164,7 +164,7 @@ class HistoryIT {
             HistoryPage page = site.reader().search(all(10, after));
             page.items().forEach(item -> read.add(item.transaction()));
             after = page.next() == null ? null : TransactionId.parse(page.next());
-            log.pass(Duration.ofHours(3)).commit("bank-a");
+            log.advance(Duration.ofHours(3)).commit("bank-a");
             awaitRows(++rows);
         } while (after != null);
         assertThat(read).isEqualTo(before);
@@ -172,21 +172,21 @@ class HistoryIT {
 
     @Test
     void concurrentFeedersWriteOneRowPerTransaction() {
-        try (HistorySite second = new HistorySite(database, LONG)) {
-            log = new Ledger(site.backlog(), second.backlog());
+        try (HistoryFixture second = new HistoryFixture(database, LONG)) {
+            log = new ManualClockLog(site.backlog(), second.backlog());
             log.lead();
             Set<String> ended = new HashSet<>();
             for (int i = 0; i < 3_000; i++) {
-                ended.add(log.pass(Duration.ofMillis(1)).commit("bank-a").value());
+                ended.add(log.advance(Duration.ofMillis(1)).commit("bank-a").value());
             }
             awaitRows(3_000);
             assertThat(ended).containsAll(found(all(500, null)));
-            await().atMost(PATIENCE)
-                    .until(() -> second.bean(Feeder.class).lag().isZero()
-                            && site.bean(Feeder.class).lag().isZero());
+            await().atMost(TIMEOUT)
+                    .until(() -> second.bean(HistoryWriter.class).lag().isZero()
+                            && site.bean(HistoryWriter.class).lag().isZero());
             awaitRows(3_000);
-            assertThat(second.condition().away()).isNull();
-            assertThat(site.condition().away()).isNull();
+            assertThat(second.condition().outage()).isNull();
+            assertThat(site.condition().outage()).isNull();
         }
     }
 
@@ -219,16 +219,16 @@ class HistoryIT {
     @Test
     void showsAGapOnlyIfItOverlapsTheSearch() {
         site.close();
-        site = new HistorySite(database, LONG);
-        log = new Ledger(site.backlog());
+        site = new HistoryFixture(database, LONG);
+        log = new ManualClockLog(site.backlog());
         log.commit("bank-a");
-        log.pass(Duration.ofHours(5));
+        log.advance(Duration.ofHours(5));
         log.lead();
         TransactionId young = log.commit("bank-a");
         awaitRows(1);
         assertThat(site.reader().search(all(10, null)).gaps())
-                .containsExactly(new GapView(Instant.EPOCH, Ledger.START.plus(Duration.ofHours(4))));
-        Span since = new Span(young.createdAt(), null);
+                .containsExactly(new GapView(Instant.EPOCH, ManualClockLog.START.plus(Duration.ofHours(4))));
+        TimeRange since = new TimeRange(young.createdAt(), null);
         assertThat(site.reader()
                         .search(new TransactionSearch(since, null, null, null, null, null, 10, null))
                         .gaps())
@@ -240,16 +240,16 @@ class HistoryIT {
         TransactionId old = log.commit("bank-a");
         TransactionId late = log.newId();
         log.apply(new Command.Begin(late, null, Duration.ofHours(1)));
-        log.pass(Duration.ofDays(3));
+        log.advance(Duration.ofDays(3));
         TransactionId lost = log.commit("bank-a");
         // Begun three days ago, and aborted just now because its deadline has passed.
         log.apply(new Command.AbortIfExpired(late));
         awaitRows(3);
         HistoryStore store = site.anotherStore();
-        store.purge(Ledger.START.plus(Duration.ofDays(2)));
+        store.purge(ManualClockLog.START.plus(Duration.ofDays(2)));
         assertThat(found(all(10, null))).containsExactly(lost.value(), late.value());
         assertThat(shown(old)).isNull();
-        store.purge(Ledger.START.plus(Duration.ofDays(5)));
+        store.purge(ManualClockLog.START.plus(Duration.ofDays(5)));
         assertThat(found(all(10, null))).isEmpty();
         assertThat(count("select count(*) from pg_partition_tree('history_transaction') where isleaf"))
                 .isEqualTo(3);
@@ -258,12 +258,12 @@ class HistoryIT {
     @Test
     void retentionOfSecondsDeletesRowsIndividually() throws SQLException {
         site.close();
-        site = new HistorySite(database, Duration.ofSeconds(1));
-        log = new Ledger(site.backlog());
+        site = new HistoryFixture(database, Duration.ofSeconds(1));
+        log = new ManualClockLog(site.backlog());
         log.lead();
         // Long ago by this machine's clock.
         log.commit("bank-a");
-        await().atMost(PATIENCE).until(() -> count("select coalesce(max(written_until), 0) from history_feed") > 0);
+        await().atMost(TIMEOUT).until(() -> count("select coalesce(max(written_until), 0) from history_feed") > 0);
         awaitRows(0);
     }
 
@@ -273,7 +273,7 @@ class HistoryIT {
         Set<String> ended = new HashSet<>();
         long begun = System.nanoTime();
         for (int i = 0; i < many; i++) {
-            ended.add(log.pass(Duration.ofMillis(1)).commit("bank-a", "bank-b").value());
+            ended.add(log.advance(Duration.ofMillis(1)).commit("bank-a", "bank-b").value());
         }
         long fed = System.nanoTime();
         awaitRows(ended.size());
@@ -296,10 +296,10 @@ class HistoryIT {
         TransactionId retried = hazard();
         log.apply(new Command.Retry(retried, "bob"));
         log.acknowledge(retried);
-        log.pass(Duration.ofHours(1));
+        log.advance(Duration.ofHours(1));
         TransactionId resolved = hazard();
         log.apply(new Command.Resolve(
-                resolved, new BranchId("1"), new Resolution(Resolution.Found.COMMITTED, "seen in its ledger", "ann")));
+                resolved, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "seen in its ledger", "ann")));
         awaitRows(2);
         ActionView resolve = new ActionView(
                 "",
@@ -313,7 +313,7 @@ class HistoryIT {
                 "seen in its ledger");
         ActionView retry =
                 new ActionView("", retried.createdAt(), "retry", "bob", retried.value(), null, null, null, null);
-        Span always = new Span(null, null);
+        TimeRange always = new TimeRange(null, null);
         assertThat(actions(new ActionSearch(always, null, null, null, 10, null)))
                 .containsExactly(resolve, retry);
         assertThat(actions(new ActionSearch(always, "ann", null, null, 10, null)))
@@ -322,9 +322,9 @@ class HistoryIT {
                 .containsExactly(retry);
         assertThat(actions(new ActionSearch(always, null, null, resolved, 10, null)))
                 .containsExactly(resolve);
-        assertThat(actions(new ActionSearch(new Span(resolved.createdAt(), null), null, null, null, 10, null)))
+        assertThat(actions(new ActionSearch(new TimeRange(resolved.createdAt(), null), null, null, null, 10, null)))
                 .containsExactly(resolve);
-        assertThat(actions(new ActionSearch(new Span(null, resolved.createdAt()), null, null, null, 10, null)))
+        assertThat(actions(new ActionSearch(new TimeRange(null, resolved.createdAt()), null, null, null, 10, null)))
                 .containsExactly(retry);
         HistoryReader.ActionPage first = site.reader().search(new ActionSearch(always, null, null, null, 1, null));
         assertThat(first.next()).isNotNull();
@@ -360,7 +360,7 @@ class HistoryIT {
         TransactionId id = hazard();
         log.acknowledge(id);
         log.apply(new Command.Resolve(
-                id, new BranchId("1"), new Resolution(Resolution.Found.COMMITTED, "nul \u0000", "ann")));
+                id, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "nul \u0000", "ann")));
         awaitRows(1);
         assertThat(shown(id)).extracting(HistoryView::status).isEqualTo("committed");
     }

@@ -86,14 +86,14 @@ class BackupCodecTest {
     void checksAFileForCompletenessWithoutDecodingIt(@TempDir Path directory) throws IOException {
         byte[] bytes = bytes();
         Path file = Files.write(directory.resolve("whole"), bytes);
-        assertThat(BackupCodec.isWhole(file)).isTrue();
+        assertThat(BackupCodec.isIntact(file)).isTrue();
 
         for (int length : new int[] {0, 5, 34, 60, bytes.length / 2, bytes.length - 1}) {
             Files.write(file, Arrays.copyOf(bytes, length));
-            assertThat(BackupCodec.isWhole(file)).as("%d bytes", length).isFalse();
+            assertThat(BackupCodec.isIntact(file)).as("%d bytes", length).isFalse();
         }
         bytes[bytes.length / 2]++;
-        assertThat(BackupCodec.isWhole(Files.write(file, bytes))).isFalse();
+        assertThat(BackupCodec.isIntact(Files.write(file, bytes))).isFalse();
     }
 
     private byte[] bytes() throws IOException {

@@ -87,9 +87,9 @@ class DecoderFuzzTest {
             byte[] bytes = backup(random);
             BackupCodec.Backup backup = decoded(bytes, () -> BackupCodec.read(new ByteArrayInputStream(bytes)));
             if (backup != null) {
-                ByteArrayOutputStream again = new ByteArrayOutputStream();
-                BackupCodec.write(backup.header(), backup.state(), again);
-                assertThat(BackupCodec.read(new ByteArrayInputStream(again.toByteArray())))
+                ByteArrayOutputStream repeated = new ByteArrayOutputStream();
+                BackupCodec.write(backup.header(), backup.state(), repeated);
+                assertThat(BackupCodec.read(new ByteArrayInputStream(repeated.toByteArray())))
                         .isEqualTo(backup);
             }
         });
@@ -98,7 +98,7 @@ class DecoderFuzzTest {
 
     private <T> @Nullable T decoded(byte[] bytes, Callable<T> decoder) throws Exception {
         try {
-            T decoded = Fuzz.within(BYTES + bytes.length * BYTES_PER_BYTE, decoder);
+            T decoded = Fuzz.withAllocationLimit(BYTES + bytes.length * BYTES_PER_BYTE, decoder);
             read++;
             return decoded;
         } catch (UnreadableLogException unreadable) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FakeLog implements ReplicatedLog {
 
     /** The outcome of the next append. */
-    public enum Fate {
+    public enum AppendOutcome {
         APPLIED,
         /** Not appended, and reported as refused. */
         REFUSED,
@@ -35,32 +35,32 @@ public final class FakeLog implements ReplicatedLog {
     private final Replica replica;
     private @Nullable Long term = 1L;
     private long entries;
-    private long snapshot = Replica.NOTHING;
-    private Fate next = Fate.APPLIED;
+    private long snapshot = Replica.NO_INDEX;
+    private AppendOutcome next = AppendOutcome.APPLIED;
     private boolean closed;
 
     public FakeLog(InstantSource clock, LogObserver... observers) {
         this.clock = clock;
         this.replica = new Replica(NODE, 1, List.of(observers));
-        replica.leading(1);
+        replica.notifyLeaderReady(1);
     }
 
     /** Sets the outcome of the next append only. */
-    public synchronized FakeLog next(Fate fate) {
-        next = fate;
+    public synchronized FakeLog next(AppendOutcome appendOutcome) {
+        next = appendOutcome;
         return this;
     }
 
     /** Makes this node the leader of a later term. */
     public synchronized void lead(long newTerm) {
         term = newTerm;
-        replica.leading(newTerm);
+        replica.notifyLeaderReady(newTerm);
     }
 
     /** Gives up leadership. Appends are refused until this node leads again. */
     public synchronized void stepDown() {
         term = null;
-        replica.notLeading();
+        replica.notifyNotLeader();
     }
 
     /** Returns the number of entries appended so far. */
@@ -70,27 +70,27 @@ public final class FakeLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<List<Reply>> append(List<Command> commands) {
-        Replica.Expected expected = replica.expect();
+        Replica.PendingAppend pendingAppend = replica.registerAppend();
         try {
-            byte[] bytes = EntryCodec.encodeWithinLimits(replica.entry(expected, commands));
+            byte[] bytes = EntryCodec.encodeWithinLimits(replica.entry(pendingAppend, commands));
             synchronized (this) {
-                Fate fate = next;
-                next = Fate.APPLIED;
-                if (closed || term == null || fate == Fate.REFUSED) {
+                AppendOutcome appendOutcome = next;
+                next = AppendOutcome.APPLIED;
+                if (closed || term == null || appendOutcome == AppendOutcome.REFUSED) {
                     throw new LogRefusedException(LogRefusedException.Reason.NO_LEADER, "refused by order of the test");
                 }
-                if (fate != Fate.LOST_AND_INDETERMINATE) {
+                if (appendOutcome != AppendOutcome.LOST_AND_INDETERMINATE) {
                     apply(bytes);
                 }
-                if (fate != Fate.APPLIED) {
+                if (appendOutcome != AppendOutcome.APPLIED) {
                     throw new LogIndeterminateException("lost by order of the test", null);
                 }
             }
-            return CompletableFuture.completedFuture(expected.replies().join());
+            return CompletableFuture.completedFuture(pendingAppend.replies().join());
         } catch (LogException e) {
             return CompletableFuture.failedFuture(e);
         } finally {
-            replica.forget(expected);
+            replica.unregisterAppend(pendingAppend);
         }
     }
 
@@ -118,14 +118,14 @@ public final class FakeLog implements ReplicatedLog {
     @Override
     public synchronized LogStatus status() {
         long last = entries - 1;
-        LogStatus.Role role = term == null ? LogStatus.Role.FOLLOWER : LogStatus.Role.LEADER;
+        LogStatus.RaftRole raftRole = term == null ? LogStatus.RaftRole.FOLLOWER : LogStatus.RaftRole.LEADER;
         return new LogStatus(
                 NODE,
                 term == null ? null : NODE,
                 term == null ? 0 : term,
-                role,
+                raftRole,
                 term != null,
-                List.of(new LogStatus.Member(NODE, role, "localhost:0", last, Instant.ofEpochMilli(clock.millis()))),
+                List.of(new LogStatus.Member(NODE, raftRole, "localhost:0", last, Instant.ofEpochMilli(clock.millis()))),
                 new LogStatus.Indices(last, last, last, snapshot));
     }
 
@@ -139,6 +139,6 @@ public final class FakeLog implements ReplicatedLog {
     @Override
     public synchronized void close() {
         closed = true;
-        replica.notLeading();
+        replica.notifyNotLeader();
     }
 }

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 
 class FakeLogTest extends ReplicatedLogContract {
 
-    private final Seen seen = new Seen();
-    private final FakeLog log = new FakeLog(InstantSource.system(), seen);
+    private final RecordingObserver recordingObserver = new RecordingObserver();
+    private final FakeLog log = new FakeLog(InstantSource.system(), recordingObserver);
 
     @Override
-    protected Seen seen() {
-        return seen;
+    protected RecordingObserver observer() {
+        return recordingObserver;
     }
 
     @Override
@@ -23,13 +23,13 @@ class FakeLogTest extends ReplicatedLogContract {
     }
 
     @Override
-    protected boolean leads() {
+    protected boolean isLeader() {
         return true;
     }
 
     @Test
     void aRefusedAppendIsNotApplied() {
-        log.next(FakeLog.Fate.REFUSED);
+        log.next(FakeLog.AppendOutcome.REFUSED);
 
         assertThatThrownBy(() -> await(log.append(List.of(begin(Samples.id(1))))))
                 .isInstanceOf(LogRefusedException.class);
@@ -38,7 +38,7 @@ class FakeLogTest extends ReplicatedLogContract {
 
     @Test
     void anIndeterminateAppendMayHaveBeenApplied() {
-        log.next(FakeLog.Fate.APPLIED_AND_INDETERMINATE);
+        log.next(FakeLog.AppendOutcome.APPLIED_AND_INDETERMINATE);
 
         assertThatThrownBy(() -> await(log.append(List.of(begin(Samples.id(1))))))
                 .isInstanceOf(LogIndeterminateException.class);
@@ -47,7 +47,7 @@ class FakeLogTest extends ReplicatedLogContract {
 
     @Test
     void anIndeterminateAppendMayHaveBeenLost() {
-        log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
+        log.next(FakeLog.AppendOutcome.LOST_AND_INDETERMINATE);
 
         assertThatThrownBy(() -> await(log.append(List.of(begin(Samples.id(1))))))
                 .isInstanceOf(LogIndeterminateException.class);

@@ -17,9 +17,9 @@ class JointEntryTest {
     /** A follower that received no response resends its entry, and the leader may join both copies. */
     @Test
     void firstOfTwoDuplicatesInAnEntrySuppliesTheReplies() {
-        Replica.Expected expected = replica.expect();
-        LogEntry own = replica.entry(expected, begin(1));
-        LogEntry ofAnother = new LogEntry("n2", 1, expected.sequence(), 1, LogTime.ZERO, begin(2));
+        Replica.PendingAppend pendingAppend = replica.registerAppend();
+        LogEntry own = replica.entry(pendingAppend, begin(1));
+        LogEntry ofAnother = new LogEntry("n2", 1, pendingAppend.sequence(), 1, LogTime.ZERO, begin(2));
         LogEntry joint = new LogEntry(
                 ofAnother.origin(),
                 1,
@@ -31,7 +31,7 @@ class JointEntryTest {
 
         replica.apply(1, joint);
 
-        assertThat(expected.replies().join()).singleElement().isInstanceOfSatisfying(Reply.Accepted.class, reply -> {
+        assertThat(pendingAppend.replies().join()).singleElement().isInstanceOfSatisfying(Reply.Accepted.class, reply -> {
             assertThat(reply.transaction().id()).isEqualTo(Samples.id(1));
             assertThat(reply.changed()).isTrue();
         });

@@ -101,7 +101,7 @@ class LockGoldenFilesTest {
 
         byte[] golden = GoldenFilesTest.golden("snapshot-level7-locks.hex");
 
-        assertThat(state.table().presumed()).isEmpty();
+        assertThat(state.table().presumedAborts()).isEmpty();
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
         assertThat(written.toByteArray()).isEqualTo(golden);
     }

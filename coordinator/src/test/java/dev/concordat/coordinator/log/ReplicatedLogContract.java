@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 /** The contract test of {@link ReplicatedLog}, run against the fake and the real implementation. */
 public abstract class ReplicatedLogContract {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** An observer that records its notifications. */
-    public static final class Seen implements LogObserver {
+    public static final class RecordingObserver implements LogObserver {
         final List<Long> indices = Collections.synchronizedList(new ArrayList<>());
         final List<Effect> effects = Collections.synchronizedList(new ArrayList<>());
         final List<Long> terms = Collections.synchronizedList(new ArrayList<>());
@@ -33,18 +33,18 @@ public abstract class ReplicatedLogContract {
         final List<Long> kept = Collections.synchronizedList(new ArrayList<>());
 
         @Override
-        public void applied(long index, List<Effect> told, CoordinatorState after) {
+        public void onApplied(long index, List<Effect> reported, CoordinatorState after) {
             indices.add(index);
-            effects.addAll(told);
+            effects.addAll(reported);
         }
 
         @Override
-        public void leading(long term) {
+        public void onLeaderReady(long term) {
             terms.add(term);
         }
 
         @Override
-        public void notLeading() {}
+        public void onNotLeader() {}
 
         @Override
         public void beforeSnapshot() {
@@ -55,10 +55,10 @@ public abstract class ReplicatedLogContract {
     protected abstract ReplicatedLog log();
 
     /** Returns the notifications that the log under test sent to its observer. */
-    protected abstract Seen seen();
+    protected abstract RecordingObserver observer();
 
     /** Returns whether the log under test is the leader. */
-    protected abstract boolean leads();
+    protected abstract boolean isLeader();
 
     @Test
     void repliesComeInTheOrderOfTheCommands() {
@@ -127,11 +127,11 @@ public abstract class ReplicatedLogContract {
         await(log().append(List.of(begin(Samples.id(6)))));
         await(log().append(List.of(new Command.DecideAbort(Samples.id(6), AbortReason.REQUESTED, null, List.of()))));
 
-        assertThat(new ArrayList<>(seen().indices))
+        assertThat(new ArrayList<>(observer().indices))
                 .isSorted()
                 .doesNotHaveDuplicates()
                 .hasSizeGreaterThan(1);
-        assertThat(seen().effects).hasAtLeastOneElementOfType(Effect.Completed.class);
+        assertThat(observer().effects).hasAtLeastOneElementOfType(Effect.Completed.class);
     }
 
     @Test
@@ -171,7 +171,7 @@ public abstract class ReplicatedLogContract {
         LogStatus status = log().status();
 
         assertThat(status.leader()).isNotNull();
-        assertThat(status.ready()).isEqualTo(leads());
+        assertThat(status.ready()).isEqualTo(isLeader());
         assertThat(status.term()).isPositive();
         assertThat(status.members()).extracting(LogStatus.Member::node).contains(status.node(), status.leader());
         assertThat(status.indices().applied())
@@ -181,7 +181,7 @@ public abstract class ReplicatedLogContract {
     @Test
     void snapshotContainsTheAppliedEntries() {
         await(log().append(List.of(begin(Samples.id(11)))));
-        long applied = seen().indices.getLast();
+        long applied = observer().indices.getLast();
 
         assertThat(log().takeSnapshot()).isGreaterThanOrEqualTo(applied);
         assertThat(log().status().indices().snapshot()).isGreaterThanOrEqualTo(applied);
@@ -194,17 +194,17 @@ public abstract class ReplicatedLogContract {
 
         long snapshot = log().takeSnapshot();
 
-        assertThat(seen().kept).isNotEmpty();
-        assertThat(seen().kept.getLast())
-                .isGreaterThanOrEqualTo(Math.min(snapshot, seen().indices.getLast()));
+        assertThat(observer().kept).isNotEmpty();
+        assertThat(observer().kept.getLast())
+                .isGreaterThanOrEqualTo(Math.min(snapshot, observer().indices.getLast()));
     }
 
     @Test
     void notifiesObserversOfLeadership() {
         await(log().append(List.of(begin(Samples.id(12)))));
 
-        if (leads()) {
-            Awaitility.await().atMost(BOUND).until(() -> seen().terms
+        if (isLeader()) {
+            Awaitility.await().atMost(TIMEOUT).until(() -> observer().terms
                     .contains(log().status().term()));
         }
     }
@@ -231,7 +231,7 @@ public abstract class ReplicatedLogContract {
     /** Returns the result, or throws the log's own exception. */
     protected static <T> T await(CompletableFuture<T> call) {
         try {
-            return call.orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join();
+            return call.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof LogException failure) {
                 throw failure;

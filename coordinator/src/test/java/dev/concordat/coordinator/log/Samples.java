@@ -144,7 +144,7 @@ public final class Samples {
     }
 
     private static Resolution resolution(RandomGenerator random) {
-        return new Resolution(pick(random, Resolution.Found.values()), "because " + text(random), "op");
+        return new Resolution(pick(random, Resolution.VerifiedOutcome.values()), "because " + text(random), "op");
     }
 
     private static Policy policy(RandomGenerator random) {

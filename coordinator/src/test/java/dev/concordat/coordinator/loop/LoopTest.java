@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests which events end a loop and which do not. */
 class LoopTest {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final AtomicInteger rounds = new AtomicInteger();
 
@@ -49,7 +49,7 @@ class LoopTest {
                     new CountDownLatch(1).await();
                 },
                 cleaned::incrementAndGet)) {
-            await().atMost(SOON).until(() -> rounds.get() == 3);
+            await().atMost(TIMEOUT).until(() -> rounds.get() == 3);
 
             assertThat(loop).isNotNull();
             assertThat(cleaned).hasValue(2);
@@ -67,7 +67,7 @@ class LoopTest {
                 () -> {
                     throw new StackOverflowError("a test's");
                 })) {
-            await().atMost(SOON).until(() -> rounds.get() > 2);
+            await().atMost(TIMEOUT).until(() -> rounds.get() > 2);
 
             assertThat(loop).isNotNull();
         }
@@ -80,10 +80,10 @@ class LoopTest {
             thread.set(Thread.currentThread());
             new CountDownLatch(1).await();
         });
-        await().atMost(SOON).until(() -> thread.get() != null);
+        await().atMost(TIMEOUT).until(() -> thread.get() != null);
 
         loop.close();
 
-        await().atMost(SOON).until(() -> !Objects.requireNonNull(thread.get()).isAlive());
+        await().atMost(TIMEOUT).until(() -> !Objects.requireNonNull(thread.get()).isAlive());
     }
 }

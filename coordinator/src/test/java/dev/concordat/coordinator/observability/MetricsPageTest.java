@@ -27,13 +27,13 @@ class MetricsPageTest {
         String page = Files.readString(PAGE);
         List<String> rows =
                 Stream.of(CoordinatorMetric.values()).map(MetricsPageTest::row).toList();
-        String made = GeneratedTable.replaceIn(page, "## Coordinators", rows);
+        String created = GeneratedTable.replaceIn(page, "## Coordinators", rows);
         if (System.getProperty("metrics.write") != null) {
-            Files.writeString(PAGE, made);
+            Files.writeString(PAGE, created);
         } else {
             assertThat(page)
                     .as("run this test with -Dmetrics.write and check the difference in")
-                    .isEqualTo(made);
+                    .isEqualTo(created);
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.LogStatus.Role;
+import dev.concordat.coordinator.log.LogStatus.RaftRole;
 import dev.concordat.coordinator.observability.NodeCondition.Kind;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,60 +21,60 @@ class NodeConditionTest {
 
     @Test
     void aLeaderThatHasAppliedEverythingIsReady() {
-        assertThat(kind(status("n1", Role.LEADER, true))).isEqualTo(Kind.READY);
+        assertThat(kind(status("n1", RaftRole.LEADER, true))).isEqualTo(Kind.READY);
     }
 
     @Test
     void aFollowerOfALeaderIsReady() {
-        assertThat(kind(status("n2", Role.FOLLOWER, false))).isEqualTo(Kind.READY);
+        assertThat(kind(status("n2", RaftRole.FOLLOWER, false))).isEqualTo(Kind.READY);
     }
 
     @Test
     void aFollowerIsNotReadyWhileItsLeaderConfirmsNoRead() {
-        vitals.leaderConfirmed(false);
+        vitals.setLeaderConfirmed(false);
 
-        assertThat(kind(status("n2", Role.FOLLOWER, false))).isEqualTo(Kind.NO_LEADER);
-        assertThat(kind(status("n2", Role.LISTENER, false))).isEqualTo(Kind.NO_LEADER);
-        assertThat(kind(status("n1", Role.LEADER, true))).isEqualTo(Kind.READY);
+        assertThat(kind(status("n2", RaftRole.FOLLOWER, false))).isEqualTo(Kind.NO_LEADER);
+        assertThat(kind(status("n2", RaftRole.LISTENER, false))).isEqualTo(Kind.NO_LEADER);
+        assertThat(kind(status("n1", RaftRole.LEADER, true))).isEqualTo(Kind.READY);
     }
 
     @Test
     void aLeaderThatCannotCommitIsNotReady() {
-        vitals.commitIsStalled(true);
+        vitals.setCommitStalled(true);
 
-        assertThat(kind(status("n1", Role.LEADER, true))).isEqualTo(Kind.NO_LEADER);
+        assertThat(kind(status("n1", RaftRole.LEADER, true))).isEqualTo(Kind.NO_LEADER);
     }
 
     @Test
     void aLeaderThatStillAppliesIsStarting() {
-        assertThat(kind(status("n1", Role.LEADER, false))).isEqualTo(Kind.STARTING);
+        assertThat(kind(status("n1", RaftRole.LEADER, false))).isEqualTo(Kind.STARTING);
     }
 
     @Test
     void aLogThatIsDownIsStarting() {
-        assertThat(kind(status(null, Role.DOWN, false))).isEqualTo(Kind.STARTING);
+        assertThat(kind(status(null, RaftRole.DOWN, false))).isEqualTo(Kind.STARTING);
     }
 
     @Test
     void followerReportsAMissingLeader() {
-        assertThat(kind(status(null, Role.FOLLOWER, false))).isEqualTo(Kind.NO_LEADER);
-        assertThat(kind(status("n2", Role.CANDIDATE, false))).isEqualTo(Kind.NO_LEADER);
+        assertThat(kind(status(null, RaftRole.FOLLOWER, false))).isEqualTo(Kind.NO_LEADER);
+        assertThat(kind(status("n2", RaftRole.CANDIDATE, false))).isEqualTo(Kind.NO_LEADER);
     }
 
     @Test
     void aFollowerFarBehindIsCatchingUpAndOneALittleBehindIsReady() {
-        vitals.behind(NodeCondition.FAR_BEHIND);
-        assertThat(kind(status("n2", Role.FOLLOWER, false))).isEqualTo(Kind.READY);
+        vitals.setApplyLag(NodeCondition.MAX_APPLY_LAG);
+        assertThat(kind(status("n2", RaftRole.FOLLOWER, false))).isEqualTo(Kind.READY);
 
-        vitals.behind(NodeCondition.FAR_BEHIND + 1);
-        assertThat(kind(status("n2", Role.FOLLOWER, false))).isEqualTo(Kind.CATCHING_UP);
+        vitals.setApplyLag(NodeCondition.MAX_APPLY_LAG + 1);
+        assertThat(kind(status("n2", RaftRole.FOLLOWER, false))).isEqualTo(Kind.CATCHING_UP);
     }
 
     @Test
     void aNodeWithoutDiskSpaceIsSickAndARestartWouldNotHelp() {
-        vitals.disk(new NodeVitals.Disk(Path.of("/data"), 1, 2, true));
+        vitals.setDisk(new NodeVitals.Disk(Path.of("/data"), 1, 2, true));
 
-        NodeCondition condition = of(status("n1", Role.LEADER, true), Instant.EPOCH);
+        NodeCondition condition = of(status("n1", RaftRole.LEADER, true), Instant.EPOCH);
 
         assertThat(condition.kind()).isEqualTo(Kind.SICK);
         assertThat(condition.detail()).startsWith("disk: ").contains("concordat.disk.min-free");
@@ -83,9 +83,9 @@ class NodeConditionTest {
 
     @Test
     void nodeLowOnMemoryIsSickAndReportsTheShortage() {
-        vitals.heap(new NodeVitals.Heap(1, 2, true));
+        vitals.setHeap(new NodeVitals.Heap(1, 2, true));
 
-        NodeCondition condition = of(status("n1", Role.LEADER, true), Instant.EPOCH);
+        NodeCondition condition = of(status("n1", RaftRole.LEADER, true), Instant.EPOCH);
 
         assertThat(condition.kind()).isEqualTo(Kind.SICK);
         assertThat(condition.detail()).startsWith("memory: ").contains("-Xmx");
@@ -93,9 +93,9 @@ class NodeConditionTest {
 
     @Test
     void aLogThatDoesNotMoveIsSickAndARestartMayHelp() {
-        vitals.stuck("entries 8 to 9 have not reached the disk");
+        vitals.setStuckReason("entries 8 to 9 have not reached the disk");
 
-        assertThat(kind(status("n1", Role.LEADER, true))).isEqualTo(Kind.SICK);
+        assertThat(kind(status("n1", RaftRole.LEADER, true))).isEqualTo(Kind.SICK);
         assertThat(new StuckHealth(vitals).health().getStatus()).isEqualTo(Status.DOWN);
     }
 
@@ -109,7 +109,7 @@ class NodeConditionTest {
 
     @Test
     void restoredNodeIsNotReadyDuringTheLostPeriodAndReportsHowLong() {
-        LogStatus leader = status("n1", Role.LEADER, true);
+        LogStatus leader = status("n1", RaftRole.LEADER, true);
 
         NodeCondition condition = of(leader, NOW.plusSeconds(299));
 
@@ -119,7 +119,7 @@ class NodeConditionTest {
         assertThat(of(leader, NOW.minusMillis(1)).kind()).isEqualTo(Kind.READY);
     }
 
-    private static LogStatus status(@Nullable String leader, Role role, boolean ready) {
-        return new LogStatus("n1", leader, 3, role, ready, List.of(), new LogStatus.Indices(9, 9, 9, -1));
+    private static LogStatus status(@Nullable String leader, RaftRole raftRole, boolean ready) {
+        return new LogStatus("n1", leader, 3, raftRole, ready, List.of(), new LogStatus.Indices(9, 9, 9, -1));
     }
 }

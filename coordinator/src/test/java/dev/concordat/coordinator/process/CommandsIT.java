@@ -23,21 +23,21 @@ class CommandsIT {
     private static final int FORMAT_OF_JAVA_17 = 61;
 
     /** The exit code, and the combined standard output and error. */
-    private record Ended(int code, String output) {}
+    private record CommandResult(int code, String output) {}
 
-    private static Ended run(String... words) throws IOException, InterruptedException {
+    private static CommandResult run(String... words) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString()));
         line.addAll(List.of(words));
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return new Ended(process.exitValue(), output);
+        return new CommandResult(process.exitValue(), output);
     }
 
     @Test
     void jarListsItsCommands() throws IOException, InterruptedException {
-        Ended help = run("help");
+        CommandResult help = run("help");
 
         assertThat(help.code()).isZero();
         assertThat(help.output())
@@ -47,7 +47,7 @@ class CommandsIT {
 
     @Test
     void versionOptionPrintsTheVersionAndStartsNoNode() throws IOException, InterruptedException {
-        Ended version = run("--server.port=0", "--version");
+        CommandResult version = run("--server.port=0", "--version");
 
         assertThat(version.code()).isZero();
         assertThat(version.output()).isEqualToIgnoringNewLines("Concordat coordinator " + BuildVersion.current());
@@ -56,14 +56,14 @@ class CommandsIT {
     @Test
     void reportsAnErrorInOneLine() throws IOException, InterruptedException {
         assertThat(run("statsu"))
-                .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
-                .satisfies(ended -> assertThat(ended.output().lines())
+                .satisfies(commandResult -> assertThat(commandResult.code()).isEqualTo(1))
+                .satisfies(commandResult -> assertThat(commandResult.output().lines())
                         .singleElement()
                         .asString()
                         .contains("status"));
         assertThat(run("show", "01JA5BAAADCB4BQSC8YDAK6QDA", "--coordinator=" + ClosedPort.URL))
-                .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
-                .satisfies(ended -> assertThat(ended.output().lines())
+                .satisfies(commandResult -> assertThat(commandResult.code()).isEqualTo(1))
+                .satisfies(commandResult -> assertThat(commandResult.output().lines())
                         .singleElement()
                         .asString()
                         .startsWith("show: No coordinator answers"));

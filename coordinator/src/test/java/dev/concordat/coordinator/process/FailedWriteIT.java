@@ -16,7 +16,7 @@ class FailedWriteIT {
     /** In the shell's blocks of 1,024 bytes; more than the log's first segment and less than two. */
     private static final int LARGEST_FILE = 6 * 1_024;
 
-    private static final int MOST_COMMITS = 400;
+    private static final int MAX_COMMITS = 400;
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -39,11 +39,11 @@ class FailedWriteIT {
     /** Returns the last transaction whose commit was acknowledged. */
     private static String commitUntilItBreaks(NodeProcess node) throws InterruptedException {
         String last = "";
-        for (int i = 0; i < MOST_COMMITS; i++) {
+        for (int i = 0; i < MAX_COMMITS; i++) {
             try {
                 NodeProcess.Commit commit = node.commitLarge();
-                assertThat(commit.answer().statusCode())
-                        .as(commit.answer().body())
+                assertThat(commit.response().statusCode())
+                        .as(commit.response().body())
                         .isEqualTo(200);
                 last = commit.transaction();
             } catch (IOException broken) {
@@ -51,7 +51,7 @@ class FailedWriteIT {
                 return last;
             }
         }
-        throw new AssertionError("no write failed in " + MOST_COMMITS + " commits");
+        throw new AssertionError("no write failed in " + MAX_COMMITS + " commits");
     }
 
     private NodeProcess start(String before) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class FullDiskIT {
 
-    private static final int MOST_COMMITS = 2_000;
+    private static final int MAX_COMMITS = 2_000;
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -45,7 +45,7 @@ class FullDiskIT {
 
             Files.delete(ballast);
             await().atMost(Duration.ofSeconds(30)).until(node::isReady);
-            assertThat(node.commitLarge().answer().statusCode()).isEqualTo(200);
+            assertThat(node.commitLarge().response().statusCode()).isEqualTo(200);
         }
     }
 
@@ -61,16 +61,16 @@ class FullDiskIT {
     /** Returns the last transaction that was committed before a rejection. */
     private static String commitUntilRefused(NodeProcess node) throws Exception {
         String last = "";
-        for (int i = 0; i < MOST_COMMITS; i++) {
+        for (int i = 0; i < MAX_COMMITS; i++) {
             NodeProcess.Commit commit = node.commitLarge();
-            if (commit.answer().statusCode() == 503) {
-                assertThat(commit.answer().body()).contains("free space is low", "concordat.disk.min-free");
-                assertThat(commit.answer().headers().firstValue("Retry-After")).isPresent();
+            if (commit.response().statusCode() == 503) {
+                assertThat(commit.response().body()).contains("free space is low", "concordat.disk.min-free");
+                assertThat(commit.response().headers().firstValue("Retry-After")).isPresent();
                 return last;
             }
-            assertThat(commit.answer().statusCode()).as(commit.answer().body()).isEqualTo(200);
+            assertThat(commit.response().statusCode()).as(commit.response().body()).isEqualTo(200);
             last = commit.transaction();
         }
-        throw new AssertionError("nothing was refused in " + MOST_COMMITS + " commits");
+        throw new AssertionError("nothing was refused in " + MAX_COMMITS + " commits");
     }
 }

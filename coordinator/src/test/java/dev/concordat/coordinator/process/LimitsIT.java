@@ -104,7 +104,7 @@ class LimitsIT {
                 }
                 Awaitility.await()
                         .atMost(LIMIT)
-                        .until(() -> node.process.measured("concordat_transactions_unfinished") == commits.size());
+                        .until(() -> node.process.metric("concordat_transactions_unfinished") == commits.size());
             }
 
             assertThat(commits).noneMatch(CompletableFuture::isDone);
@@ -125,7 +125,7 @@ class LimitsIT {
             node.stopCommits();
             node.sendAll(1, 1, batch);
 
-            assertThat(node.process.measured("concordat_transactions_unfinished"))
+            assertThat(node.process.metric("concordat_transactions_unfinished"))
                     .isEqualTo(2_000_000);
             assertThat(decide(node, "commit", branches(1, "prepared")))
                     .startsWith("503")

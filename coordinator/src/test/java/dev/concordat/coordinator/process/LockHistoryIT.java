@@ -43,7 +43,7 @@ class LockHistoryIT {
                         .version(HttpClient.Version.HTTP_1_1)
                         .build();
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                ThreeNodes nodes = new ThreeNodes(directory)) {
+                ProcessCluster nodes = new ProcessCluster(directory)) {
             RaftNetwork network = nodes.network();
             for (int node = 0; node < 3; node++) {
                 nodes.start(node, null);
@@ -79,7 +79,7 @@ class LockHistoryIT {
     }
 
     /** Each fault lasts until the two other nodes have granted the lock many times. Returns the node that is left dead. */
-    private int injectFaults(ThreeNodes nodes, RaftNetwork network) throws Exception {
+    private int injectFaults(ProcessCluster nodes, RaftNetwork network) throws Exception {
         network.isolate(settledLeader(nodes));
         awaitGrants();
         network.heal();
@@ -95,7 +95,7 @@ class LockHistoryIT {
         return killed;
     }
 
-    private int settledLeader(ThreeNodes nodes) {
+    private int settledLeader(ProcessCluster nodes) {
         nodes.awaitReady(LIMIT);
         awaitGrants();
         return await().atMost(LIMIT).ignoreExceptions().until(nodes::leader, leader -> true);

@@ -129,7 +129,7 @@ class LockLimitsIT {
                     .atMost(LIMIT)
                     .until(() ->
                             waiters.stream().filter(waiter -> !waiter.isDone()).count()
-                                    == node.process.measured("concordat_locks_waiting"));
+                                    == node.process.metric("concordat_locks_waiting"));
 
             assertThat(waiters.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join))
                     .allMatch(response -> response.startsWith("503"))
@@ -160,7 +160,7 @@ class LockLimitsIT {
 
     private static void awaitWaiters(LoadedNode node, long count) {
         Awaitility.await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                        node.process.measured("concordat_locks_waiting"))
+                        node.process.metric("concordat_locks_waiting"))
                 .isEqualTo(count));
     }
 

@@ -25,7 +25,7 @@ final class NodeProcess implements AutoCloseable {
 
     private static final Path JAR =
             Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -47,7 +47,7 @@ final class NodeProcess implements AutoCloseable {
         UnpackedJar jar = UnpackedJar.of(JAR);
         String command = before + " exec '" + java
                 + "' -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m '"
-                + String.join("' '", jar.words()) + "' --server.port=" + port + " --concordat.data-dir='" + dataDir
+                + String.join("' '", jar.arguments()) + "' --server.port=" + port + " --concordat.data-dir='" + dataDir
                 + "' " + String.join(" ", arguments);
         this.process = new ProcessBuilder("bash", "-c", command)
                 .redirectErrorStream(true)
@@ -70,14 +70,14 @@ final class NodeProcess implements AutoCloseable {
     }
 
     void awaitReady() {
-        await().atMost(PATIENCE).until(this::isReady);
+        await().atMost(TIMEOUT).until(this::isReady);
     }
 
     boolean isReady() throws InterruptedException {
         assertThat(process.isAlive()).as(() -> "the node ended: " + output()).isTrue();
         try {
             return get("/actuator/health/readiness").statusCode() == 200;
-        } catch (IOException notYet) {
+        } catch (IOException notReady) {
             return false;
         }
     }
@@ -105,7 +105,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** Returns the sum of the node's metrics whose name and tags start with the prefix. */
-    long measured(String begin) throws IOException, InterruptedException {
+    long metric(String begin) throws IOException, InterruptedException {
         List<String> lines = get("/actuator/prometheus")
                 .body()
                 .lines()
@@ -128,7 +128,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** A commit and its response. */
-    record Commit(String transaction, HttpResponse<String> answer) {}
+    record Commit(String transaction, HttpResponse<String> response) {}
 
     private static String largeCommit() {
         List<String> branches = new ArrayList<>();
@@ -172,7 +172,7 @@ final class NodeProcess implements AutoCloseable {
 
     void kill() {
         process.destroyForcibly();
-        await().atMost(PATIENCE).until(() -> !process.isAlive());
+        await().atMost(TIMEOUT).until(() -> !process.isAlive());
     }
 
     @Override

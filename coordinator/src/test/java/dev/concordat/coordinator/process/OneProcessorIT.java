@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a node as in a container with one CPU. {@code MillionBenchmark} measures the effect on its callers. */
+/** Tests a node as in a container with one CPU. {@code LargeBacklogBenchmark} measures the effect on its callers. */
 @Tag("long")
 class OneProcessorIT {
 
@@ -17,7 +17,7 @@ class OneProcessorIT {
     void longComputationLeavesACarrierThreadForOtherRequests(@TempDir Path directory) throws Exception {
         String limit = "export _JAVA_OPTIONS=-XX:ActiveProcessorCount=1;";
         try (NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), limit)) {
-            assertThat(Jcmd.ask(node.process().toHandle(), List.of("Thread.vthread_scheduler")))
+            assertThat(Jcmd.run(node.process().toHandle(), List.of("Thread.vthread_scheduler")))
                     .contains("parallelism = 2,");
         }
     }

@@ -45,7 +45,7 @@ class PowerCutIT {
 
     /** Replaces a file. */
     @FunctionalInterface
-    private interface Replacing {
+    private interface AtomicFileOpener {
         OutputStream open(File file) throws Exception;
     }
 
@@ -68,7 +68,7 @@ class PowerCutIT {
             List<String> committed = new ArrayList<>();
             for (int cut = 1; cut <= CUTS; cut++) {
                 try (NodeProcess node = start(disk)) {
-                    assertAllThere(node, committed);
+                    assertAllStored(node, committed);
                     commit(node, cut == 1 ? COMMITS : 5, committed);
                     // The last round ends with a snapshot, which removes segments.
                     if (cut == CUTS) {
@@ -81,7 +81,7 @@ class PowerCutIT {
                 disk.remount();
             }
             try (NodeProcess node = start(disk)) {
-                assertAllThere(node, committed);
+                assertAllStored(node, committed);
             }
         }
     }
@@ -98,18 +98,18 @@ class PowerCutIT {
         }
         for (Future<NodeProcess.Commit> each : commits) {
             NodeProcess.Commit commit = each.get();
-            assertThat(commit.answer().statusCode()).as(commit.answer().body()).isEqualTo(200);
+            assertThat(commit.response().statusCode()).as(commit.response().body()).isEqualTo(200);
             committed.add(commit.transaction());
         }
     }
 
-    private static void assertAllThere(NodeProcess node, List<String> committed) throws Exception {
+    private static void assertAllStored(NodeProcess node, List<String> committed) throws Exception {
         for (String transaction : committed.subList(Math.max(0, committed.size() - CHECKED), committed.size())) {
             assertThat(node.get("/v1/transactions/" + transaction).body()).contains("\"decision\":\"commit\"");
         }
     }
 
-    private static String voteAfterAPowerCut(Replacing replacing) throws Exception {
+    private static String voteAfterAPowerCut(AtomicFileOpener atomicFileOpener) throws Exception {
         try (TestDisk disk = TestDisk.ext4(32)) {
             Path vote = disk.directory().resolve("raft-meta");
             try (FileOutputStream old = new FileOutputStream(vote.toFile())) {
@@ -119,7 +119,7 @@ class PowerCutIT {
             try (FileChannel names = FileChannel.open(disk.directory(), StandardOpenOption.READ)) {
                 names.force(true);
             }
-            try (OutputStream out = replacing.open(vote.toFile())) {
+            try (OutputStream out = atomicFileOpener.open(vote.toFile())) {
                 out.write("new".getBytes(StandardCharsets.UTF_8));
             }
             disk.cutPower();

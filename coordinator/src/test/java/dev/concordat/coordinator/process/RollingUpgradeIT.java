@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RollingUpgradeIT {
 
     /** A start from the jar takes 15 s of CPU time, and other tests compete for the CPU. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final int PRESENT = FeatureLevels.supported();
     private static final int NEXT = PRESENT + 1;
@@ -33,7 +33,7 @@ class RollingUpgradeIT {
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
 
-    private @Nullable ThreeNodes nodes;
+    private @Nullable ProcessCluster nodes;
 
     @AfterEach
     void stop() {
@@ -44,50 +44,50 @@ class RollingUpgradeIT {
 
     @Test
     void clusterUpgradesNodeByNodeUnderLoadAndThenRejectsADowngrade() throws Exception {
-        Path nextBuild = OtherBuild.supporting(NEXT, directory.resolve("next"));
-        ThreeNodes three = new ThreeNodes(directory);
-        nodes = three;
+        Path nextBuild = OtherVersion.supporting(NEXT, directory.resolve("next"));
+        ProcessCluster cluster = new ProcessCluster(directory);
+        nodes = cluster;
         for (int node = 0; node < 3; node++) {
-            three.start(node, null);
+            cluster.start(node, null);
         }
-        three.awaitReady(PATIENCE);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(three.levels()).containsOnly(PRESENT));
-        UpgradeLoad load = new UpgradeLoad(three.urls());
+        cluster.awaitReady(TIMEOUT);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.levels()).containsOnly(PRESENT));
+        UpgradeLoad load = new UpgradeLoad(cluster.urls());
         load.start();
 
-        three.stop(0);
-        three.start(0, nextBuild);
-        three.awaitReady(PATIENCE);
+        cluster.stop(0);
+        cluster.start(0, nextBuild);
+        cluster.awaitReady(TIMEOUT);
         // Downgrade: this version must read everything that the next one wrote, including its last snapshot.
-        three.stop(0);
-        three.start(0, null);
-        three.awaitReady(PATIENCE);
+        cluster.stop(0);
+        cluster.start(0, null);
+        cluster.awaitReady(TIMEOUT);
 
         for (int node = 0; node < 3; node++) {
-            assertThat(three.levels())
+            assertThat(cluster.levels())
                     .as("levels before node %d is replaced", node)
                     .containsOnly(PRESENT);
-            three.stop(node);
-            three.start(node, nextBuild);
-            three.awaitReady(PATIENCE);
+            cluster.stop(node);
+            cluster.start(node, nextBuild);
+            cluster.awaitReady(TIMEOUT);
         }
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(three.levels()).containsOnly(NEXT));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.levels()).containsOnly(NEXT));
         int before = load.acknowledged().size();
-        await().atMost(PATIENCE).until(() -> load.acknowledged().size() >= before + 20);
+        await().atMost(TIMEOUT).until(() -> load.acknowledged().size() >= before + 20);
         load.stop();
 
         assertThat(load.failures()).isEmpty();
         assertThat(load.acknowledged()).hasSizeGreaterThan(50);
-        three.stop(0);
+        cluster.stop(0);
         // Wait until another node is the leader.
         String first = load.acknowledged().getFirst();
-        await().atMost(PATIENCE)
-                .until(() -> three.get(1, "/v1/transactions/" + first).contains("\"decision\""));
+        await().atMost(TIMEOUT)
+                .until(() -> cluster.get(1, "/v1/transactions/" + first).contains("\"decision\""));
         for (String id : load.acknowledged()) {
-            assertThat(three.get(1, "/v1/transactions/" + id)).as(id).contains("\"decision\":\"commit\"");
+            assertThat(cluster.get(1, "/v1/transactions/" + id)).as(id).contains("\"decision\":\"commit\"");
         }
-        assertThat(three.runToItsEnd(0)).isEqualTo(1);
-        assertThat(three.output(0))
+        assertThat(cluster.runUntilExit(0)).isEqualTo(1);
+        assertThat(cluster.output(0))
                 .contains("is of feature level " + NEXT + ", and this version supports levels up to " + PRESENT)
                 .contains("start this node with the version that the other nodes run");
     }
@@ -96,32 +96,32 @@ class RollingUpgradeIT {
     @Test
     @Tag("exhaustive")
     void heldBranchIsRejectedUntilTheLastOlderNodeIsUpgraded() throws Exception {
-        Path firstLevel = OtherBuild.supporting(1, directory.resolve("previous"));
-        ThreeNodes three = new ThreeNodes(directory);
-        nodes = three;
-        three.start(0, null);
-        three.start(1, null);
-        three.start(2, firstLevel);
-        three.awaitReady(PATIENCE);
+        Path firstLevel = OtherVersion.supporting(1, directory.resolve("previous"));
+        ProcessCluster cluster = new ProcessCluster(directory);
+        nodes = cluster;
+        cluster.start(0, null);
+        cluster.start(1, null);
+        cluster.start(2, firstLevel);
+        cluster.awaitReady(TIMEOUT);
         String held = "{\"branches\":[{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"gone\"}]}";
 
         for (int node = 0; node < 2; node++) {
-            assertThat(three.post(node, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
+            assertThat(cluster.post(node, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
                     .contains("/concordat/problems/unavailable")
                     .contains("needs feature level 2, and the cluster is at level 1")
                     .contains("Upgrade node n3");
         }
 
         String lock = "{\"holder\":\"job\",\"ttl\":\"1m\"}";
-        assertThat(three.send(0, "PUT", "/v1/locks/a", lock))
+        assertThat(cluster.send(0, "PUT", "/v1/locks/a", lock))
                 .contains("A lock needs feature level 6", "Upgrade node n3");
 
-        three.stop(2);
-        three.start(2, null);
-        three.awaitReady(PATIENCE);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(three.levels()).containsOnly(PRESENT));
-        assertThat(three.post(2, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
+        cluster.stop(2);
+        cluster.start(2, null);
+        cluster.awaitReady(TIMEOUT);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.levels()).containsOnly(PRESENT));
+        assertThat(cluster.post(2, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
                 .contains("participant-unreachable");
-        assertThat(three.send(2, "PUT", "/v1/locks/a", lock)).contains("\"token\":");
+        assertThat(cluster.send(2, "PUT", "/v1/locks/a", lock)).contains("\"token\":");
     }
 }

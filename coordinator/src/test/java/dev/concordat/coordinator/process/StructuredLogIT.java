@@ -27,8 +27,8 @@ class StructuredLogIT {
         List<String> lines = Files.readAllLines(output);
         assertThat(lines).isNotEmpty();
         JsonMapper json = JsonMapper.builder().build();
-        List<JsonNode> said = lines.stream().map(json::readTree).toList();
-        assertThat(said).anySatisfy(line -> {
+        List<JsonNode> logged = lines.stream().map(json::readTree).toList();
+        assertThat(logged).anySatisfy(line -> {
             assertThat(line.path("message").asString()).isEqualTo("This node is now the leader");
             assertThat(line.path("term").asLong()).isPositive();
         });

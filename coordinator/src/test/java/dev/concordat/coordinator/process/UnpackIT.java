@@ -42,10 +42,10 @@ class UnpackIT {
     void nodeStartsWithTheAotCache() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         Path ofVolume = Files.createDirectories(unpacked.resolve("lost+found"));
-        Path said = directory.resolve("said");
-        Process unpack = run(said, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + unpacked);
+        Path output = directory.resolve("said");
+        Process unpack = run(output, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + unpacked);
         assertThat(unpack.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        assertThat(said).content().contains("java @" + unpacked.resolve("start"));
+        assertThat(output).content().contains("java @" + unpacked.resolve("start"));
         assertThat(Files.size(unpacked.resolve("coordinator.aot"))).isPositive();
         assertThat(ofVolume).isDirectory();
         assertThat(unpacked.resolve("start")).content().contains("-XX:Flags=").doesNotContain("TieredStopAtLevel");
@@ -57,13 +57,13 @@ class UnpackIT {
         // Simulates an update of only the jar.
         Files.setLastModifiedTime(
                 unpacked.resolve("concordat-coordinator.jar"), FileTime.from(Instant.EPOCH.plusSeconds(1)));
-        assertThat(linesOfStart(unpacked)).satisfies(UnpackIT::sayOnceThatItIsNotUsed);
+        assertThat(linesOfStart(unpacked)).satisfies(UnpackIT::assertOneUnusedCacheWarning);
 
         Files.writeString(unpacked.resolve("coordinator.aot"), "of another Java");
-        assertThat(linesOfStart(unpacked)).satisfies(UnpackIT::sayOnceThatItIsNotUsed);
+        assertThat(linesOfStart(unpacked)).satisfies(UnpackIT::assertOneUnusedCacheWarning);
     }
 
-    private static void sayOnceThatItIsNotUsed(List<? extends String> lines) {
+    private static void assertOneUnusedCacheWarning(List<? extends String> lines) {
         assertThat(lines)
                 .filteredOn(line -> line.contains("aot"))
                 .singleElement(InstanceOfAssertFactories.STRING)
@@ -86,8 +86,8 @@ class UnpackIT {
             URI listening = URI.create("http://127.0.0.1:" + port + "/actuator/health/readiness");
             Awaitility.await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> {
                 assertThat(node.isAlive()).isTrue();
-                try (var answer = listening.toURL().openStream()) {
-                    return answer.readAllBytes().length > 0;
+                try (var response = listening.toURL().openStream()) {
+                    return response.readAllBytes().length > 0;
                 }
             });
         } finally {
@@ -101,22 +101,22 @@ class UnpackIT {
     @Tag("exhaustive")
     void nextCommandStopsTheNodeLeftByAKilledOne() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
-        ProcessHandle left = practising(unpacked, Process::destroyForcibly);
+        ProcessHandle left = trainingRun(unpacked, Process::destroyForcibly);
         assertThat(left.isAlive()).isTrue();
 
-        ProcessHandle next = practising(unpacked, Process::destroy);
+        ProcessHandle next = trainingRun(unpacked, Process::destroy);
 
         assertThat(left.isAlive()).isFalse();
         Awaitility.await().until(() -> !next.isAlive());
     }
 
     /** Ends the command during its training run and returns the command's node process. */
-    private ProcessHandle practising(Path unpacked, Consumer<Process> end) throws IOException, InterruptedException {
-        Path said = directory.resolve("said");
-        Process unpack = run(said, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + unpacked);
+    private ProcessHandle trainingRun(Path unpacked, Consumer<Process> end) throws IOException, InterruptedException {
+        Path output = directory.resolve("said");
+        Process unpack = run(output, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + unpacked);
         Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> {
-            assertThat(unpack.isAlive()).as(Files.readString(said)).isTrue();
-            return Files.readString(said).contains("2 of 3");
+            assertThat(unpack.isAlive()).as(Files.readString(output)).isTrue();
+            return Files.readString(output).contains("2 of 3");
         });
         ProcessHandle node = unpack.children().findAny().orElseThrow();
         end.accept(unpack);
@@ -126,12 +126,12 @@ class UnpackIT {
 
     @Test
     void refusesToUnpackIntoANonEmptyDirectory() throws IOException, InterruptedException {
-        Path said = directory.resolve("said");
-        Process unpack = run(said, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + directory);
+        Path output = directory.resolve("said");
+        Process unpack = run(output, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + directory);
 
         assertThat(unpack.waitFor(1, TimeUnit.MINUTES)).isTrue();
         assertThat(unpack.exitValue()).isEqualTo(1);
-        assertThat(Files.readAllLines(said))
+        assertThat(Files.readAllLines(output))
                 .singleElement(InstanceOfAssertFactories.STRING)
                 .contains("not empty");
     }

@@ -76,13 +76,13 @@ final class UpgradeLoad {
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(BODY))
                         .build();
-                HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-                if (answer.statusCode() == 200) {
+                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+                if (response.statusCode() == 200) {
                     acknowledged.add(id);
                     return;
                 }
-                if (answer.statusCode() != 503 && answer.statusCode() != 504) {
-                    failures.add(id + " " + answer.statusCode() + " " + answer.body());
+                if (response.statusCode() != 503 && response.statusCode() != 504) {
+                    failures.add(id + " " + response.statusCode() + " " + response.body());
                     return;
                 }
             } catch (IOException unknown) {

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring a lost cluster from a backup. Decisions made after the backup are never guessed (R6). */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class BackupRestoreTest {
 
@@ -56,7 +56,7 @@ class BackupRestoreTest {
             assertThat(commit(node, active).status()).isEqualTo(200);
             assertThat(commit(node, later).status()).isEqualTo(200);
         }
-        refusesWhatCannotBeRestored(backup);
+        assertInvalidBackupsRejected(backup);
 
         Path restored = directory.resolve("restored");
         Instant lostUntil = Instant.now();
@@ -66,7 +66,7 @@ class BackupRestoreTest {
             "--concordat.raft.generation=2"
         };
         try (RunningNode node = RunningNode.start(restored, arguments)) {
-            showsWhatIsKnown(node, committed, aborted, active, later);
+            assertKnownOutcomes(node, committed, aborted, active, later);
             assertThat(Awaitility.await()
                             .until(() -> takeLock(node, "after"), lock -> lock.status() == 200)
                             .json()
@@ -78,7 +78,7 @@ class BackupRestoreTest {
             assertThat(commit(node, fresh).status()).isEqualTo(200);
             committed = fresh;
         }
-        servesNothingNewUntilTheWindowIsOver(backup);
+        assertNewWorkRejectedDuringWindow(backup);
         // A restart with the same arguments continues instead of restoring again.
         try (RunningNode node = RunningNode.start(restored, arguments)) {
             assertThat(node.get(path(committed)).text("decision")).isEqualTo("commit");
@@ -86,7 +86,7 @@ class BackupRestoreTest {
         }
     }
 
-    private void servesNothingNewUntilTheWindowIsOver(Path backup) {
+    private void assertNewWorkRejectedDuringWindow(Path backup) {
         Instant lostUntil = Instant.now().plusSeconds(10);
         try (RunningNode node = RunningNode.startUnready(
                 directory.resolve("window"),
@@ -103,12 +103,12 @@ class BackupRestoreTest {
                                     .asString(""))
                     .isEqualTo("restored"));
             assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(503);
-            Answer begun = node.post("/v1/transactions", "{}");
+            Response begun = node.post("/v1/transactions", "{}");
             assertThat(begun.status()).isEqualTo(503);
             assertThat(takeLock(node, "new").text("detail")).contains("restored from a backup");
             assertThat(begun.text("detail"))
                     .contains("restored from a backup", lostUntil.toString().substring(0, 19));
-            Answer lease = node.put("/v1/participants/bank/instances/i", "{\"url\":\"" + ClosedPort.URL + "\"}");
+            Response lease = node.put("/v1/participants/bank/instances/i", "{\"url\":\"" + ClosedPort.URL + "\"}");
             assertThat(Duration.parse(lease.text("closedFor"))).isBetween(Duration.ofMillis(1), Duration.ofSeconds(10));
             node.awaitReadiness(200);
             assertThat(Instant.now()).isAfter(lostUntil);
@@ -120,7 +120,7 @@ class BackupRestoreTest {
         }
     }
 
-    private static void showsWhatIsKnown(
+    private static void assertKnownOutcomes(
             RunningNode node,
             TransactionId committed,
             TransactionId aborted,
@@ -131,7 +131,7 @@ class BackupRestoreTest {
         assertThat(node.get(path(aborted)).text("status")).isEqualTo("aborted");
         assertThat(outcome(node, committed)).isEqualTo("commit");
         for (TransactionId lost : new TransactionId[] {active, later}) {
-            Answer shown = node.get(path(lost));
+            Response shown = node.get(path(lost));
             assertThat(shown.status()).isEqualTo(410);
             assertThat(shown.slug()).isEqualTo("outcome-forgotten");
             assertThat(shown.text("detail")).contains("restored from a backup");
@@ -141,15 +141,15 @@ class BackupRestoreTest {
         }
     }
 
-    private void refusesWhatCannotBeRestored(Path backup) throws IOException {
+    private void assertInvalidBackupsRejected(Path backup) throws IOException {
         byte[] bytes = Files.readAllBytes(backup);
         Path cut = Files.write(directory.resolve("cut.backup"), Arrays.copyOf(bytes, bytes.length - 9));
         refused(directory.resolve("empty"), "cut short or damaged", cut, 2);
         refused(directory.resolve("empty"), "Set concordat.raft.generation to 2", backup, 1);
         refused(directory.resolve("empty"), "cannot be read", directory.resolve("none"), 2);
         refused(directory.resolve("lost"), "is not empty", backup, 2);
-        try (var made = Files.list(directory.resolve("empty"))) {
-            assertThat(made.map(file -> String.valueOf(file.getFileName()))).containsExactly("node.lock");
+        try (var created = Files.list(directory.resolve("empty"))) {
+            assertThat(created.map(file -> String.valueOf(file.getFileName()))).containsExactly("node.lock");
         }
     }
 
@@ -162,22 +162,22 @@ class BackupRestoreTest {
 
     private static void download(RunningNode node, Path to) throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<Path> answer = client.send(
+            HttpResponse<Path> response = client.send(
                     HttpRequest.newBuilder(URI.create(node.base() + "/v1/cluster/backup"))
                             .build(),
                     HttpResponse.BodyHandlers.ofFile(to));
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
-            assertThat(answer.headers().firstValue("Content-Disposition").orElse(""))
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
+            assertThat(response.headers().firstValue("Content-Disposition").orElse(""))
                     .matches("attachment; filename=\"concordat-concordat-[0-9T]+Z\\.backup\"");
         }
     }
 
-    private static Answer takeLock(RunningNode node, String name) {
+    private static Response takeLock(RunningNode node, String name) {
         return node.put("/v1/locks/" + name, "{\"holder\":\"job\",\"ttl\":\"500ms\"}");
     }
 
-    private static Answer commit(RunningNode node, TransactionId id) {
+    private static Response commit(RunningNode node, TransactionId id) {
         return node.post(path(id) + "/commit", COMMIT);
     }
 

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every invalid request gets the right problem response and stores nothing. */
-@BesideTheLog
+@SequentialApplicationTests
 class BadInputTest {
 
     private static final String TRANSACTIONS = "/v1/transactions";
@@ -57,15 +57,15 @@ class BadInputTest {
     void invalidRequestIsRejectedAndStoresNothing(Row row) {
         CoordinatorState before = node.log().applied();
         String path = row.path().replace(FRESH, node.newId().value());
-        Answer answer = row.body() == null
+        Response response = row.body() == null
                 ? node.send(row.method(), path, null)
                 : node.send(row.method(), path, row.body(), "Content-Type", "application/json");
-        assertThat(answer.status()).as(answer.response().body()).isEqualTo(row.status());
-        assertThat(answer.response().headers().firstValue("Content-Type")).contains("application/problem+json");
-        assertThat(answer.slug()).isEqualTo(row.slug());
-        assertThat(answer.json().path("status").asInt()).isEqualTo(row.status());
-        assertThat(answer.text("title")).isNotBlank();
-        assertThat(answer.text("detail")).isNotBlank();
+        assertThat(response.status()).as(response.response().body()).isEqualTo(row.status());
+        assertThat(response.response().headers().firstValue("Content-Type")).contains("application/problem+json");
+        assertThat(response.slug()).isEqualTo(row.slug());
+        assertThat(response.json().path("status").asInt()).isEqualTo(row.status());
+        assertThat(response.text("title")).isNotBlank();
+        assertThat(response.text("detail")).isNotBlank();
         CoordinatorState after = node.log().applied();
         assertThat(after.table().byId()).isEqualTo(before.table().byId());
         assertThat(after.directory()).isEqualTo(before.directory());
@@ -74,10 +74,10 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"{\"name\":null,\"timeout\":null}", "\uFEFF{}", "{\"timeout\":\"30s\"}"})
     void acceptsNullsAByteOrderMarkAndShortDurations(String body) {
-        Answer begun = node.post(TRANSACTIONS, body);
+        Response begun = node.post(TRANSACTIONS, body);
         assertThat(begun.status()).as(begun.response().body()).isEqualTo(201);
 
-        Answer committed = node.post(
+        Response committed = node.post(
                 TRANSACTIONS + "/" + begun.text("transaction") + "/commit",
                 "\uFEFF{\"await\":null,\"branches\":[{\"branch\":\"1\",\"participant\":\"a\","
                         + "\"vote\":\"READ_ONLY\",\"callback\":null,\"instance\":null}]}");
@@ -103,7 +103,7 @@ class BadInputTest {
     void abortsRegardlessOfTheReasonText(String reason) {
         String transaction = TRANSACTIONS + "/" + node.post(TRANSACTIONS, "{}").text("transaction");
 
-        Answer aborted = node.post(transaction + "/abort", "{\"reason\":\"" + reason + "\"}");
+        Response aborted = node.post(transaction + "/abort", "{\"reason\":\"" + reason + "\"}");
 
         assertThat(aborted.text("status")).as(aborted.response().body()).isEqualTo("aborted");
         assertThat(node.get(transaction).response().body())

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests several commits in one request. Each gets its own result, independently of the others and of the request. */
-@BesideTheLog
+@SequentialApplicationTests
 class CommitsTest {
 
     private static final String PREPARED = "[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\"}]";
@@ -52,9 +52,9 @@ class CommitsTest {
         node.close();
     }
 
-    private static Answer post(String path, String body, String who, String... more) {
+    private static Response post(String path, String body, String principal, String... more) {
         Stream<String> usual =
-                Stream.of("Content-Type", "application/json", "Authorization", "Bearer token-of-" + who + "-1234");
+                Stream.of("Content-Type", "application/json", "Authorization", "Bearer token-of-" + principal + "-1234");
         return node.send(
                 "POST", path, body, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
     }
@@ -63,14 +63,14 @@ class CommitsTest {
         return "{\"transaction\":\"" + id + "\",\"branches\":" + PREPARED + "}";
     }
 
-    private static List<JsonNode> commit(String who, Stream<String> commits) {
-        Answer answer = post("/v1/commits", commits.collect(Collectors.joining(",", "{\"commits\":[", "]}")), who);
-        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
-        return answer.json().path("answers").valueStream().toList();
+    private static List<JsonNode> commit(String principal, Stream<String> commits) {
+        Response response = post("/v1/commits", commits.collect(Collectors.joining(",", "{\"commits\":[", "]}")), principal);
+        assertThat(response.status()).as(response.response().body()).isEqualTo(200);
+        return response.json().path("answers").valueStream().toList();
     }
 
-    private static List<Integer> statuses(List<JsonNode> answers) {
-        return answers.stream().map(answer -> answer.path("status").asInt()).toList();
+    private static List<Integer> statuses(List<JsonNode> responses) {
+        return responses.stream().map(response -> response.path("status").asInt()).toList();
     }
 
     @Test
@@ -79,14 +79,14 @@ class CommitsTest {
         TransactionId wanted = node.newId();
         post("/v1/transactions/" + aborted + "/abort", "{}", "client");
 
-        List<JsonNode> answers = commit("client", Stream.of(one(aborted), one(wanted)));
+        List<JsonNode> responses = commit("client", Stream.of(one(aborted), one(wanted)));
 
-        assertThat(answers)
-                .extracting(answer -> answer.path("transaction").asString())
+        assertThat(responses)
+                .extracting(response -> response.path("transaction").asString())
                 .containsExactly(aborted.value(), wanted.value());
-        assertThat(statuses(answers)).containsExactly(409, 200);
-        assertThat(answers.get(0).path("body").path("type").asString()).endsWith("transaction-aborted");
-        assertThat(answers.get(1).path("body").path("decision").asString()).isEqualTo("commit");
+        assertThat(statuses(responses)).containsExactly(409, 200);
+        assertThat(responses.get(0).path("body").path("type").asString()).endsWith("transaction-aborted");
+        assertThat(responses.get(1).path("body").path("decision").asString()).isEqualTo("commit");
     }
 
     /** After a lost response, each caller retries at the next node, alone or in a group. */
@@ -100,40 +100,40 @@ class CommitsTest {
                 .path("decidedAt")
                 .asString();
 
-        Answer alone = post(
+        Response alone = post(
                 "/v1/transactions/" + first + "/commit",
                 "{\"await\":\"decision\",\"branches\":" + PREPARED + "}",
                 "client");
-        List<JsonNode> again = commit("client", Stream.of(one(node.newId()), one(first), one(first)));
+        List<JsonNode> repeated = commit("client", Stream.of(one(node.newId()), one(first), one(first)));
 
         assertThat(alone.text("decidedAt")).isEqualTo(body);
-        assertThat(again.subList(1, 3)).allSatisfy(answer -> assertThat(
-                        answer.path("body").path("decidedAt").asString())
+        assertThat(repeated.subList(1, 3)).allSatisfy(response -> assertThat(
+                        response.path("body").path("decidedAt").asString())
                 .isEqualTo(body));
     }
 
-    private static Answer postAwaiting(String path, String body) {
+    private static Response postAwaiting(String path, String body) {
         return post(path, body, "client", "Concordat-Await", "completion");
     }
 
     /** This lets the next read see the result. A slow commit must not keep the others waiting. */
     @Test
     void awaitingCompletionRespondsAfterTheBranchesHaveFinished() throws IOException {
-        try (SmallParticipant done = new SmallParticipant("done", "");
-                SmallParticipant slow = new SmallParticipant("retry", "not yet")) {
-            Function<SmallParticipant, String> branches =
+        try (FixedResultParticipant done = new FixedResultParticipant("done", "");
+                FixedResultParticipant slow = new FixedResultParticipant("retry", "not yet")) {
+            Function<FixedResultParticipant, String> branches =
                     bank -> PREPARED.replace("\"vote\"", "\"callback\":\"" + bank.url() + "\",\"vote\"");
-            Function<SmallParticipant, String> commit =
+            Function<FixedResultParticipant, String> commit =
                     bank -> one(node.newId()).replace(PREPARED, branches.apply(bank));
 
-            Answer group = postAwaiting(
+            Response group = postAwaiting(
                     "/v1/commits", "{\"commits\":[" + commit.apply(slow) + "," + commit.apply(done) + "]}");
-            Answer alone = postAwaiting(
+            Response alone = postAwaiting(
                     "/v1/transactions/" + node.newId() + "/commit",
                     "{\"await\":\"decision\",\"branches\":" + branches.apply(done) + "}");
 
             assertThat(group.json().path("answers").valueStream())
-                    .extracting(answer -> answer.path("body").path("status").asString())
+                    .extracting(response -> response.path("body").path("status").asString())
                     .containsExactly("committing", "committed");
             assertThat(alone.text("status")).isEqualTo("committed");
             assertThat(alone.json().path("branches").path(0).path("state").asString())
@@ -157,8 +157,8 @@ class CommitsTest {
     /** Here each participant votes only after the other has received its vote request too. */
     @Test
     void votingRoundOfOneCommitDoesNotBlockTheOthers() throws IOException {
-        CountDownLatch asked = new CountDownLatch(2);
-        try (SmallParticipant participant = new SmallParticipant(() -> vote(asked), "")) {
+        CountDownLatch requested = new CountDownLatch(2);
+        try (FixedResultParticipant participant = new FixedResultParticipant(() -> vote(requested), "")) {
             String silent = "{\"branch\":\"2\",\"participant\":\"bank-b\",\"callback\":\"" + participant.url() + "\"}";
             List<TransactionId> begun = Stream.of("one", "other")
                     .map(name -> post("/v1/transactions", "{\"name\":\"" + name + "\"}", "client")
@@ -174,10 +174,10 @@ class CommitsTest {
         }
     }
 
-    private static String vote(CountDownLatch asked) {
-        asked.countDown();
+    private static String vote(CountDownLatch requested) {
+        requested.countDown();
         try {
-            return asked.await(20, TimeUnit.SECONDS) ? "prepared" : "refused";
+            return requested.await(20, TimeUnit.SECONDS) ? "prepared" : "refused";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "refused";
@@ -196,10 +196,10 @@ class CommitsTest {
         TransactionId id = node.newId();
         String traced = one(id).replace("]}", "],\"traceparent\":\"00-" + TRACE + "-00f067aa0ba902b7-01\"}");
 
-        List<JsonNode> answers = commit("client", Stream.of(traced, one(node.newId())));
+        List<JsonNode> responses = commit("client", Stream.of(traced, one(node.newId())));
 
-        assertThat(answers)
-                .extracting(answer -> answer.path("body").path("trace").asString(""))
+        assertThat(responses)
+                .extracting(response -> response.path("body").path("trace").asString(""))
                 .containsExactly(TRACE, "");
     }
 
@@ -216,7 +216,7 @@ class CommitsTest {
     void overloadedNodeRejectsAllCommitsBeforeDecidingAny() {
         TransactionId id = node.newId();
         int taken = 0;
-        while (node.workload().enter()) {
+        while (node.admissionLimiter().tryAcquire()) {
             taken++;
         }
         try {
@@ -224,7 +224,7 @@ class CommitsTest {
                             .slug())
                     .isEqualTo("overloaded");
         } finally {
-            node.workload().leave(taken);
+            node.admissionLimiter().release(taken);
         }
         assertThat(node.log().applied().table().find(id)).isNull();
     }

@@ -54,7 +54,7 @@ final class ConsoleBrowser implements AutoCloseable {
     }
 
     /** An open page, and all errors that the browser has reported for it. */
-    record View(Page page, List<String> complaints) implements AutoCloseable {
+    record View(Page page, List<String> errors) implements AutoCloseable {
 
         @Override
         public void close() {
@@ -77,14 +77,14 @@ final class ConsoleBrowser implements AutoCloseable {
             context.addInitScript("sessionStorage.setItem('concordat.token', '" + token + "')");
         }
         Page page = context.newPage();
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         page.onConsoleMessage(message -> {
             if (List.of("error", "warning").contains(message.type())) {
-                complaints.add(message.text());
+                errors.add(message.text());
             }
         });
-        page.onPageError(complaints::add);
-        return new View(page, complaints);
+        page.onPageError(errors::add);
+        return new View(page, errors);
     }
 
     private static Optional<Path> onPath(String... names) {

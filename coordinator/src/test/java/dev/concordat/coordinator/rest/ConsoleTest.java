@@ -39,7 +39,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.webjars.WebJarVersionLocator;
 
 /** Tests the console in a browser, including keyboard use, a phone screen and dark mode. */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class ConsoleTest {
 
@@ -47,13 +47,13 @@ class ConsoleTest {
     private static final String VIEWER = "token-of-bob-1234";
     private static final String CLIENT = "token-of-shop-123";
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
-    private static final IsAttachedOptions PATIENT = new IsAttachedOptions().setTimeout(30_000);
+    private static final IsAttachedOptions LONG_WAIT = new IsAttachedOptions().setTimeout(30_000);
 
     @TempDir
     static Path directory;
 
     private static RunningNode node;
-    private static SmallParticipant ledger;
+    private static FixedResultParticipant ledger;
     private static ConsoleBrowser browser;
     private static String closing;
 
@@ -67,7 +67,7 @@ class ConsoleTest {
                 directory.resolve("data"),
                 "--concordat.security.token-file=" + tokens,
                 "--concordat.console.trace-url=http://tracing.example/{transaction}");
-        ledger = new SmallParticipant("hazard", "neither the prepared transaction nor its fence row is there");
+        ledger = new FixedResultParticipant("hazard", "neither the prepared transaction nor its fence row is there");
         call("PUT", "/v1/participants/ledger/instances/l1", "{\"url\":\"" + ledger.url() + "\",\"ttl\":\"PT5M\"}");
         closing = commit("monthly closing", "ledger");
         commit(HOSTILE, "bank-b");
@@ -86,7 +86,7 @@ class ConsoleTest {
         });
     }
 
-    private static RunningNode.Answer call(String method, String path, String body) {
+    private static RunningNode.Response call(String method, String path, String body) {
         return node.send(method, path, body, "Content-Type", "application/json", "Authorization", "Bearer " + OPERATOR);
     }
 
@@ -145,7 +145,7 @@ class ConsoleTest {
                         .as("one above the other")
                         .isFalse();
                 // The canvas warning comes from axe itself.
-                assertThat(view.complaints().stream().filter(text -> !text.startsWith("Canvas2D")))
+                assertThat(view.errors().stream().filter(text -> !text.startsWith("Canvas2D")))
                         .as(look.toString())
                         .isEmpty();
                 assertThat((List<?>) page.evaluate(FINDINGS))
@@ -240,7 +240,7 @@ class ConsoleTest {
             assertThat(page.getByRole(AriaRole.HEADING, named("It is committed everywhere.")))
                     .isVisible();
         }
-        RunningNode.Answer ended = call("GET", "/v1/transactions/" + id, "");
+        RunningNode.Response ended = call("GET", "/v1/transactions/" + id, "");
         assertThat(ended.text("status")).isEqualTo("committed");
         assertThat(ended.response().body()).contains("resolved-by-operator", "the entry is in the ledger", "by alice");
     }
@@ -358,14 +358,14 @@ class ConsoleTest {
     void theNodesFitBesideTheMenuOfASmallWindow() {
         try (View view = browser.open(OPERATOR, device("desk").setViewportSize(1090, 800))) {
             Page page = view.page();
-            play(page, "**/v1/cluster", "application/json", TWO_NODES);
+            stubResponse(page, "**/v1/cluster", "application/json", TWO_NODES);
             page.navigate(node.base() + "/console/cluster");
             assertThat(page.getByText("Make leader …")).isVisible();
 
-            Object stickingOut = page.evaluate("() => { const edge = part => document.querySelector(part)"
+            Object overflowing = page.evaluate("() => { const edge = part => document.querySelector(part)"
                     + ".getBoundingClientRect().right; return Math.max(0, edge('main table') - edge('main')) }");
 
-            assertThat(((Number) stickingOut).doubleValue()).isLessThan(1);
+            assertThat(((Number) overflowing).doubleValue()).isLessThan(1);
         }
     }
 
@@ -373,7 +373,7 @@ class ConsoleTest {
     void transfersLeadershipAfterConfirmation() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
-            play(page, "**/v1/cluster", "application/json", TWO_NODES);
+            stubResponse(page, "**/v1/cluster", "application/json", TWO_NODES);
             page.route(
                     "**/v1/cluster/leader",
                     route -> route.fulfill(new Route.FulfillOptions()
@@ -397,11 +397,11 @@ class ConsoleTest {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             keepHistory(page);
-            play(page, "**/v1/history?*", "application/json", """
+            stubResponse(page, "**/v1/history?*", "application/json", """
                     {"items":[{"transaction":"01KJMJ4M00VXZNTR5PDC2SC1VT","name":"of last week","status":"committed",
                       "createdAt":"2026-02-22T12:00:00Z","branches":[],"timeline":[]}],
                      "gaps":[{"from":"2026-02-01T00:00:00Z","to":"2026-02-02T00:00:00Z"}]}""");
-            play(page, "**/v1/history/actions?*", "application/json", """
+            stubResponse(page, "**/v1/history/actions?*", "application/json", """
                     {"items":[{"id":"1","at":"2026-03-01T11:00:00Z","action":"hand-over","operator":"jo","subject":"n2",
                       "reason":"a new disk for n1"}]}""");
 
@@ -421,7 +421,7 @@ class ConsoleTest {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             keepHistory(page);
-            page.route("**/v1/history?*", neverAnswered -> {});
+            page.route("**/v1/history?*", hanging -> {});
 
             page.navigate(node.base() + "/console/transactions");
 
@@ -432,7 +432,7 @@ class ConsoleTest {
 
     /** Stubs the responses of a node that keeps a history. */
     private static void keepHistory(Page page) {
-        play(page, "**/console/live", "text/event-stream", """
+        stubResponse(page, "**/console/live", "text/event-stream", """
                 event: viewer
                 data: {"name":"jo","operator":true,"history":true}
 
@@ -445,11 +445,11 @@ class ConsoleTest {
                 """);
     }
 
-    private static void play(Page page, String address, String type, String answer) {
+    private static void stubResponse(Page page, String address, String type, String response) {
         page.route(
                 address,
                 route -> route.fulfill(
-                        new Route.FulfillOptions().setContentType(type).setBody(answer)));
+                        new Route.FulfillOptions().setContentType(type).setBody(response)));
     }
 
     /** If one list has another page, paging loses no items of the other list. */
@@ -479,7 +479,7 @@ class ConsoleTest {
             for (int tab = 0; tab < 20; tab++) {
                 Page page = tab == 0 ? first : first.context().newPage();
                 page.navigate(node.base() + "/console/cluster");
-                assertThat(page.locator("#node .dot.live")).isAttached(PATIENT);
+                assertThat(page.locator("#node .dot.live")).isAttached(LONG_WAIT);
             }
 
             first.evaluate("async () => { window.live = (await import('/console/assets/live.js')).live }");
@@ -496,7 +496,7 @@ class ConsoleTest {
             Page page = view.page();
             for (int load = 0; load < 20; load++) {
                 page.navigate(node.base() + "/console/cluster?load=" + load);
-                assertThat(page.locator("#node .dot.live")).isAttached(PATIENT);
+                assertThat(page.locator("#node .dot.live")).isAttached(LONG_WAIT);
             }
         }
     }
@@ -520,13 +520,13 @@ class ConsoleTest {
             page.waitForCondition(() -> closed.contains(node.base() + "/console/live"));
             page.waitForRequest("**/console/live", () -> page.evaluate(setHidden, false));
 
-            assertThat(page.locator("#node .dot.live")).isAttached(PATIENT);
+            assertThat(page.locator("#node .dot.live")).isAttached(LONG_WAIT);
         }
     }
 
     @Test
     void showsThatTheNodeIsUnreachableAndReconnects() throws IOException {
-        try (CutLine line = new CutLine(node.base());
+        try (BreakableRelay line = new BreakableRelay(node.base());
                 View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             page.navigate(line.base() + "/console");
@@ -534,7 +534,7 @@ class ConsoleTest {
 
             line.cut();
             assertThat(page.getByText("This node does not respond.")).isVisible();
-            line.mend();
+            line.restore();
 
             assertThat(page.getByText("Live from")).isVisible();
             assertThat(page.getByText("This node does not respond.")).isHidden();

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deadlock detection over HTTP, on a cluster of three whose nodes receive the reports in turn. */
-@BesideTheLog
+@SequentialApplicationTests
 class DeadlockApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -67,11 +67,11 @@ class DeadlockApiTest {
 
     /** Reports one wait for a prepared branch, and returns the victims. */
     private List<String> report(String participant, TransactionId waiter, TransactionId holder, String more) {
-        Answer answer = next().post("/v1/waits", """
+        Response response = next().post("/v1/waits", """
                 {"participant":"%1$s","instance":"s","waits":[{"wait":"1","transaction":"%2$s","tables":"account",
                  "holder":{"transaction":"%3$s","branch":"1","participant":"%1$s"}%4$s}]}
                 """.formatted(participant, waiter, holder, more));
-        return answer.json()
+        return response.json()
                 .path("aborted")
                 .valueStream()
                 .map(id -> id.asString())
@@ -91,7 +91,7 @@ class DeadlockApiTest {
 
         reportUntilVictim(ids.getFirst(), ids.getLast(), "");
 
-        Answer victim = next().get("/v1/transactions/" + ids.getLast());
+        Response victim = next().get("/v1/transactions/" + ids.getLast());
         assertThat(victim.text("reason")).isEqualTo("deadlock");
         assertThat(victim.json().path("branches").findValuesAsString("participant"))
                 .containsExactly("bank-a");
@@ -121,8 +121,8 @@ class DeadlockApiTest {
         assertThat(lock(ids.getLast(), "right").status()).isEqualTo(200);
 
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Answer> older = callers.submit(() -> lock(ids.getFirst(), "right"));
-            Answer younger = lock(ids.getLast(), "left");
+            Future<Response> older = callers.submit(() -> lock(ids.getFirst(), "right"));
+            Response younger = lock(ids.getLast(), "left");
 
             assertThat(younger.text("reason")).isEqualTo("deadlock");
             assertThat(younger.text("detail")).contains("'left'", "'right'");
@@ -130,18 +130,18 @@ class DeadlockApiTest {
         }
     }
 
-    private static Answer lock(TransactionId id, String name) {
+    private static Response lock(TransactionId id, String name) {
         return nodes.getFirst()
                 .put("/v1/transactions/" + id + "/locks", "{\"names\":[\"" + name + "\"],\"wait\":\"30s\"}");
     }
 
     @Test
     void waitWithoutAHolderIsRejected() {
-        Answer answer = next().post(
+        Response response = next().post(
                         "/v1/waits",
                         "{\"participant\":\"bank\",\"instance\":\"s\",\"waits\":[{\"wait\":\"1\",\"transaction\":\""
                                 + next().newId() + "\"}]}");
 
-        assertThat(answer.text("detail")).contains("waits[0].holder is missing");
+        assertThat(response.text("detail")).contains("waits[0].holder is missing");
     }
 }

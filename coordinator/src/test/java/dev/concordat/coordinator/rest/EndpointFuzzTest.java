@@ -35,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  * from a rejected request, and keeps running.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@BesideTheLog
+@SequentialApplicationTests
 class EndpointFuzzTest {
 
     private static final JsonMapper MAPPER = new JsonMapper();
@@ -73,7 +73,7 @@ class EndpointFuzzTest {
                     .forEach(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey()));
         }
 
-        assertThat(HostileRequests.OPERATIONS.stream()
+        assertThat(FuzzRequests.OPERATIONS.stream()
                         .map(operation -> operation.method() + " " + operation.path())
                         .toList())
                 .containsExactlyInAnyOrderElementsOf(described);
@@ -96,11 +96,11 @@ class EndpointFuzzTest {
         CoordinatorState before = node.log().applied();
 
         for (String accept : List.of("text/html", "///", "application/json;q=9")) {
-            RunningNode.Answer answer =
+            RunningNode.Response response =
                     node.send("POST", commit, body, "Content-Type", "application/json", "Accept", accept);
 
-            assertThat(answer.status()).as(accept).isEqualTo(406);
-            assertThat(answer.slug()).isEqualTo("not-acceptable");
+            assertThat(response.status()).as(accept).isEqualTo(406);
+            assertThat(response.slug()).isEqualTo("not-acceptable");
         }
 
         assertThat(node.log().applied().table().byId()).isEqualTo(before.table().byId());
@@ -129,10 +129,10 @@ class EndpointFuzzTest {
         String request =
                 "HEAD /v1/commits HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n" + " ".repeat(16 << 20);
 
-        RawHttp.Answer answer =
+        RawHttp.Response response =
                 new RawHttp(URI.create(node.base()).getPort()).exchange(request.getBytes(StandardCharsets.US_ASCII));
 
-        assertThat(answer.status()).isEqualTo(405);
+        assertThat(response.status()).isEqualTo(405);
     }
 
     @Test
@@ -152,18 +152,18 @@ class EndpointFuzzTest {
         List<TransactionId> known = new ArrayList<>();
         Map<Integer, Integer> statuses = new HashMap<>();
         int inputs = Fuzz.run(1_000, random -> {
-            byte[] request = new HostileRequests(random, known).next();
+            byte[] request = new FuzzRequests(random, known).next();
             CoordinatorState before = node.log().applied();
-            RawHttp.Answer answer = http.exchange(request);
-            statuses.merge(answer.status(), 1, Integer::sum);
+            RawHttp.Response response = http.exchange(request);
+            statuses.merge(response.status(), 1, Integer::sum);
             try {
-                check(answer, isHead(request));
+                check(response, isHead(request));
                 // A request for locks begins its transaction even if they are held.
-                if (answer.status() >= 400 && !answer.body().matches("(?s).*(transaction-aborted|lock-held)\".*")) {
+                if (response.status() >= 400 && !response.body().matches("(?s).*(transaction-aborted|lock-held)\".*")) {
                     checkNothingStored(before, node.log().applied());
                 }
             } catch (AssertionError | RuntimeException failure) {
-                throw new AssertionError(shown(request) + "\n" + answer, failure);
+                throw new AssertionError(shown(request) + "\n" + response, failure);
             }
         });
         System.out.println("fuzz: statuses " + statuses);
@@ -173,21 +173,21 @@ class EndpointFuzzTest {
                 .isTrue();
     }
 
-    private static void check(RawHttp.Answer answer, boolean head) {
-        assertThat(answer.body()).doesNotContainPattern(INSIDES);
-        if (answer.status() < 400) {
+    private static void check(RawHttp.Response response, boolean head) {
+        assertThat(response.body()).doesNotContainPattern(INSIDES);
+        if (response.status() < 400) {
             return;
         }
-        assertThat(answer.status()).isLessThan(500);
+        assertThat(response.status()).isLessThan(500);
         if (head) {
             return;
         }
-        assertThat(answer.headers().getOrDefault("content-type", "")).startsWith("application/problem+json");
-        JsonNode problem = MAPPER.readTree(answer.body());
+        assertThat(response.headers().getOrDefault("content-type", "")).startsWith("application/problem+json");
+        JsonNode problem = MAPPER.readTree(response.body());
         for (String field : List.of("type", "title", "detail")) {
             assertThat(problem.path(field).asString("")).as(field).isNotBlank();
         }
-        assertThat(problem.path("status").asInt()).isEqualTo(answer.status());
+        assertThat(problem.path("status").asInt()).isEqualTo(response.status());
     }
 
     /** Deliveries and deadlines continue meanwhile, but they add no transactions, branches or instances. */

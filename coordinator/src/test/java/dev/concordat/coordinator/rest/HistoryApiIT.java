@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.nio.file.Path;
@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node's history API, including while the history database is down. */
-@BesideTheLog
+@SequentialApplicationTests
 @Timeout(300)
 @Tag("long")
 class HistoryApiIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
@@ -35,7 +35,7 @@ class HistoryApiIT {
 
     private static String commit(RunningNode node) {
         String begun = node.post("/v1/transactions", "{\"name\":\"order\"}").text("transaction");
-        Answer committed = node.post(
+        Response committed = node.post(
                 "/v1/transactions/" + begun + "/commit",
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"read-only\"}]}");
         assertThat(committed.text("status")).isEqualTo("committed");
@@ -49,19 +49,19 @@ class HistoryApiIT {
             server.stop();
             try (RunningNode node = start(database, "--concordat.max-lifetime=PT10S")) {
                 String id = commit(node);
-                answersWithoutItsDatabase(node);
+                assertRespondsWithoutDatabase(node);
                 server.restart();
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> node.get("/v1/history/" + id).status() == 200);
                 assertThat(node.get("/actuator/health")
                                 .json()
                                 .at("/components/history/status")
                                 .asString())
                         .isEqualTo("UP");
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> node.get("/v1/transactions/" + id).status() == 410);
-                leadsToTheHistory(node, id);
-                showsWhatOperatorsDid(node);
+                assertLinksToHistory(node, id);
+                assertOperatorActions(node);
             }
         }
     }
@@ -73,61 +73,61 @@ class HistoryApiIT {
             Database database = server.createDatabase();
             server.stop();
             try (RunningNode node = start(database)) {
-                handOver(node);
+                transferLeadership(node);
             }
             server.restart();
             try (RunningNode node = start(database)) {
-                awaitHandOver(node);
+                awaitTransfer(node);
             }
         }
     }
 
-    private static void answersWithoutItsDatabase(RunningNode node) {
-        Answer away = node.get("/v1/history");
+    private static void assertRespondsWithoutDatabase(RunningNode node) {
+        Response away = node.get("/v1/history");
         assertThat(away.status()).isEqualTo(503);
         assertThat(away.slug()).isEqualTo("history-unavailable");
         assertThat(away.response().headers().firstValue("Retry-After")).isPresent();
         assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(200);
         // The status changes when the background writer's first attempt has failed.
-        Answer health = await().atMost(PATIENCE).until(() -> node.get("/actuator/health"), found -> found.json()
+        Response health = await().atMost(TIMEOUT).until(() -> node.get("/actuator/health"), found -> found.json()
                 .at("/components/history/status")
                 .asString()
                 .equals("UNKNOWN"));
         assertThat(health.text("status")).isEqualTo("UP");
     }
 
-    private static void leadsToTheHistory(RunningNode node, String id) {
-        Answer forgotten = node.get("/v1/transactions/" + id);
+    private static void assertLinksToHistory(RunningNode node, String id) {
+        Response forgotten = node.get("/v1/transactions/" + id);
         assertThat(forgotten.text("history")).isEqualTo("/v1/history/" + id);
         assertThat(forgotten.response().headers().firstValue("Link"))
                 .contains("</v1/history/" + id + ">; rel=\"archives\"");
-        Answer found = node.get(forgotten.text("history"));
+        Response found = node.get(forgotten.text("history"));
         assertThat(found.text("status")).isEqualTo("committed");
         assertThat(found.text("name")).isEqualTo("order");
         assertThat(found.json().at("/branches/0/participant").asString()).isEqualTo("bank-a");
         assertThat(found.text("recordedAt")).isNotEmpty();
-        Answer page = node.get("/v1/history?name=order&status=committed&participant=bank-a");
+        Response page = node.get("/v1/history?name=order&status=committed&participant=bank-a");
         assertThat(page.json().at("/items/0/transaction").asString()).isEqualTo(id);
-        Answer unknown = node.get("/v1/history/" + node.newId());
+        Response unknown = node.get("/v1/history/" + node.newId());
         assertThat(unknown.status()).isEqualTo(404);
         assertThat(unknown.slug()).isEqualTo("transaction-unknown");
         assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_history_lag");
     }
 
     /** Checks the actions on the cluster, which are recorded in no transaction. */
-    private static void showsWhatOperatorsDid(RunningNode node) {
-        handOver(node);
-        awaitHandOver(node);
+    private static void assertOperatorActions(RunningNode node) {
+        transferLeadership(node);
+        awaitTransfer(node);
     }
 
-    private static void handOver(RunningNode node) {
+    private static void transferLeadership(RunningNode node) {
         String handOver = "/v1/cluster/leader?reason=maintenance";
         assertThat(node.post(handOver, "{\"node\":\"n1\"}").status()).isEqualTo(200);
     }
 
-    private static void awaitHandOver(RunningNode node) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            Answer actions = node.get("/v1/history/actions?action=hand-over");
+    private static void awaitTransfer(RunningNode node) {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            Response actions = node.get("/v1/history/actions?action=hand-over");
             assertThat(actions.json().at("/items/0/subject").asString()).isEqualTo("n1");
             assertThat(actions.json().at("/items/0/reason").asString()).isEqualTo("maintenance");
             assertThat(actions.json().at("/items/0/operator").asString()).isNotEmpty();

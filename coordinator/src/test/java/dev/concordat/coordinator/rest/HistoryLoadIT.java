@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.disk.TestDisk;
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.Ports;
@@ -38,19 +38,19 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dhistory.transactions=100000} makes it a chaos run, in which the database's disk really fills up (Linux,
  * root).
  */
-@BesideTheLog
+@SequentialApplicationTests
 @Timeout(1_800)
 @Tag("exhaustive")
 class HistoryLoadIT {
 
     private static final int TRANSACTIONS = Integer.getInteger("history.transactions", 1_000);
-    private static final boolean IS_CAMPAIGN = TRANSACTIONS >= 10_000;
+    private static final boolean IS_LONG_RUN = TRANSACTIONS >= 10_000;
 
     /** How long a slow database takes for a statement. */
-    private static final int SLOW_SECONDS = IS_CAMPAIGN ? 10 : 4;
+    private static final int SLOW_SECONDS = IS_LONG_RUN ? 10 : 4;
 
-    private static final int CLIENTS = IS_CAMPAIGN ? 32 : 4;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final int CLIENTS = IS_LONG_RUN ? 32 : 4;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final String SLOW = """
             create function slow() returns trigger language plpgsql as
@@ -75,7 +75,7 @@ class HistoryLoadIT {
             "{\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\"}]}";
 
     /** A node and the database of its history. */
-    private record Site(Database database, RunningNode node) implements AutoCloseable {
+    private record Fixture(Database database, RunningNode node) implements AutoCloseable {
 
         void run(String sql) throws SQLException {
             try (Connection connection = database.connect();
@@ -107,12 +107,12 @@ class HistoryLoadIT {
     @Test
     void historyFailuresAffectNoCommitAndLoseNoTransaction() throws Exception {
         try (LocalPostgres server = LocalPostgres.start();
-                SmallParticipant bank = new SmallParticipant("done", "");
-                Site site = start(server.createDatabase(), bank)) {
-            during(NONE, () -> {}, site, () -> {});
-            during("killed", server::crash, site, server::restart);
-            during("slow", () -> site.run(SLOW), site, () -> site.run("drop trigger slow on history_feed"));
-            during("full", () -> site.run(FULL), site, () -> site.run("drop trigger no_space on history_transaction"));
+                FixedResultParticipant bank = new FixedResultParticipant("done", "");
+                Fixture fixture = start(server.createDatabase(), bank)) {
+            during(NONE, () -> {}, fixture, () -> {});
+            during("killed", server::crash, fixture, server::restart);
+            during("slow", () -> fixture.run(SLOW), fixture, () -> fixture.run("drop trigger slow on history_feed"));
+            during("full", () -> fixture.run(FULL), fixture, () -> fixture.run("drop trigger no_space on history_transaction"));
         }
     }
 
@@ -129,10 +129,10 @@ class HistoryLoadIT {
                     null);
             Path ballast = disk.directory().resolve("ballast");
             try (LocalPostgres server = LocalPostgres.start(place);
-                    SmallParticipant bank = new SmallParticipant("done", "");
-                    Site site = start(server.createDatabase(), bank)) {
-                during(NONE, () -> {}, site, () -> {});
-                during("disk full", () -> fill(ballast), site, () -> {
+                    FixedResultParticipant bank = new FixedResultParticipant("done", "");
+                    Fixture fixture = start(server.createDatabase(), bank)) {
+                during(NONE, () -> {}, fixture, () -> {});
+                during("disk full", () -> fill(ballast), fixture, () -> {
                     Files.delete(ballast);
                     // The database server exits if it cannot even write that it failed.
                     if (!server.isAlive()) {
@@ -143,7 +143,7 @@ class HistoryLoadIT {
         }
     }
 
-    private Site start(Database database, SmallParticipant bank) {
+    private Fixture start(Database database, FixedResultParticipant bank) {
         RunningNode node = RunningNode.start(
                 directory.resolve("node"),
                 "--concordat.history.url=" + database.url(),
@@ -152,35 +152,35 @@ class HistoryLoadIT {
         String lease = "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}";
         assertThat(node.put("/v1/participants/bank-a/instances/1", lease).status())
                 .isEqualTo(200);
-        return new Site(database, node);
+        return new Fixture(database, node);
     }
 
     /** Commits during a fault, and afterwards compares the history with all transactions committed so far. */
-    private void during(String trouble, Step begin, Site site, Step end) throws Exception {
+    private void during(String fault, Step begin, Fixture fixture, Step end) throws Exception {
         begin.run();
         long begun = System.nanoTime();
-        List<Duration> times = commitMany(site.node(), TRANSACTIONS / 4);
+        List<Duration> times = commitMany(fixture.node(), TRANSACTIONS / 4);
         long elapsed = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-        if (!trouble.equals(NONE)) {
-            assertThat(lag(site.node())).as("what " + trouble + " holds back").isPositive();
+        if (!fault.equals(NONE)) {
+            assertThat(lag(fixture.node())).as("what " + fault + " holds back").isPositive();
         }
         end.run();
-        long over = System.nanoTime();
-        await(trouble)
-                .atMost(PATIENCE)
+        long done = System.nanoTime();
+        await(fault)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> site.rows() == committed.size());
+                .until(() -> fixture.rows() == committed.size());
         System.out.printf(
                 "history %-11s %6d commits, %4d a second; median %d ms, 99 %% %d ms, slowest %d ms; complete after %d ms%n",
-                trouble,
+                fault,
                 times.size(),
                 times.size() * 1_000L / elapsed,
                 times.get(times.size() / 2).toMillis(),
                 times.get(times.size() * 99 / 100).toMillis(),
                 times.getLast().toMillis(),
-                Duration.ofNanos(System.nanoTime() - over).toMillis());
-        assertThat(found(site.node())).as("after " + trouble).isEqualTo(committed);
-        assertThat(slowest(times)).as("slowest commit, " + trouble).isLessThan(Duration.ofSeconds(SLOW_SECONDS));
+                Duration.ofNanos(System.nanoTime() - done).toMillis());
+        assertThat(found(fixture.node())).as("after " + fault).isEqualTo(committed);
+        assertThat(slowest(times)).as("slowest commit, " + fault).isLessThan(Duration.ofSeconds(SLOW_SECONDS));
     }
 
     /**
@@ -188,7 +188,7 @@ class HistoryLoadIT {
      * history, all clients would wait at the same time, which affects more than 1% of the commits.
      */
     private static Duration slowest(List<Duration> sorted) {
-        return IS_CAMPAIGN ? sorted.getLast() : sorted.get(sorted.size() * 99 / 100 - 1);
+        return IS_LONG_RUN ? sorted.getLast() : sorted.get(sorted.size() * 99 / 100 - 1);
     }
 
     /** Commits from several clients without pauses, and returns the latencies in ascending order. */
@@ -212,9 +212,9 @@ class HistoryLoadIT {
     private Duration commit(RunningNode node) {
         String id = node.newId().value();
         long begun = System.nanoTime();
-        Answer answer = node.post("/v1/transactions/" + id + "/commit", COMMIT);
+        Response response = node.post("/v1/transactions/" + id + "/commit", COMMIT);
         Duration time = Duration.ofNanos(System.nanoTime() - begun);
-        assertThat(answer.status()).isEqualTo(200);
+        assertThat(response.status()).isEqualTo(200);
         committed.add(id);
         return time;
     }
@@ -236,7 +236,7 @@ class HistoryLoadIT {
         Set<String> found = new HashSet<>();
         String next = "";
         do {
-            Answer page = node.get("/v1/history?status=committed&limit=500" + next);
+            Response page = node.get("/v1/history?status=committed&limit=500" + next);
             page.json().path("items").forEach(item -> assertThat(
                             found.add(item.path("transaction").asString()))
                     .isTrue());

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the most frequent requests bypass Spring MVC and get the same responses as through it. */
-@BesideTheLog
+@SequentialApplicationTests
 class HotCallsTest {
 
     private static final String COMMIT = "/v1/transactions/{id}/commit";
@@ -40,9 +40,9 @@ class HotCallsTest {
      *
      * @param before path and body of a preceding request; empty for none
      */
-    record Call(String what, String path, String body, String token, List<String> before) {
+    record Call(String description, String path, String body, String token, List<String> before) {
 
-        Answer by(String type) {
+        Response by(String type) {
             TransactionId id = node.newId();
             if (!before.isEmpty()) {
                 send(id, before.get(0), before.get(1), "token-of-operator-1234", type);
@@ -52,7 +52,7 @@ class HotCallsTest {
 
         @Override
         public String toString() {
-            return what;
+            return description;
         }
     }
 
@@ -80,7 +80,7 @@ class HotCallsTest {
         node.close();
     }
 
-    private static Answer send(TransactionId id, String path, String body, String token, String type) {
+    private static Response send(TransactionId id, String path, String body, String token, String type) {
         return node.send(
                 "POST",
                 path.replace("{id}", id.value()),
@@ -91,16 +91,16 @@ class HotCallsTest {
                 "Bearer " + token);
     }
 
-    private static Call commit(String what, String body) {
-        return new Call(what, COMMIT, body, "token-of-client-1234", List.of());
+    private static Call commit(String description, String body) {
+        return new Call(description, COMMIT, body, "token-of-client-1234", List.of());
     }
 
-    private static Call group(String what, String commits) {
-        return new Call(what, COMMITS, "{\"commits\":[" + commits + "]}", "token-of-client-1234", List.of());
+    private static Call group(String description, String commits) {
+        return new Call(description, COMMITS, "{\"commits\":[" + commits + "]}", "token-of-client-1234", List.of());
     }
 
-    private static Call ask(String what, String inquiries) {
-        return new Call(what, OUTCOMES, "{\"inquiries\":[" + inquiries + "]}", "token-of-participant-1234", List.of());
+    private static Call inquiry(String description, String inquiries) {
+        return new Call(description, OUTCOMES, "{\"inquiries\":[" + inquiries + "]}", "token-of-participant-1234", List.of());
     }
 
     static List<Call> calls() {
@@ -150,12 +150,12 @@ class HotCallsTest {
                 group("without a vote", one.replace(",\"vote\":\"prepared\"", "")),
                 group("without branches", "{\"transaction\":\"{id}\"}"),
                 group("too many commits", (one + ",").repeat(64) + one),
-                ask("pending", inquiry),
-                ask("expired", inquiry.replace("}", ",\"expired\":true}")),
-                ask("decided", inquiry + "," + inquiry.replace("}", ",\"expired\":true}")),
-                ask("for another", inquiry.replace("}", ",\"participant\":\"other\"}")),
-                ask("no branch", inquiry.replace("\"1\"", "\"\"")),
-                ask("too many inquiries", (inquiry + ",").repeat(1_000) + inquiry),
+                inquiry("pending", inquiry),
+                inquiry("expired", inquiry.replace("}", ",\"expired\":true}")),
+                inquiry("decided", inquiry + "," + inquiry.replace("}", ",\"expired\":true}")),
+                inquiry("for another", inquiry.replace("}", ",\"participant\":\"other\"}")),
+                inquiry("no branch", inquiry.replace("\"1\"", "\"\"")),
+                inquiry("too many inquiries", (inquiry + ",").repeat(1_000) + inquiry),
                 new Call("for participants only", OUTCOMES, "{\"inquiries\":[]}", "token-of-client-1234", List.of()));
     }
 
@@ -166,9 +166,9 @@ class HotCallsTest {
     }
 
     /** Returns the whole response except names, times and delivery attempts, which differ between transactions. */
-    private static String shown(Answer answer) {
-        return (answer.status() + " " + headers(answer.response().headers()) + "\n"
-                        + answer.response().body())
+    private static String shown(Response response) {
+        return (response.status() + " " + headers(response.response().headers()) + "\n"
+                        + response.response().body())
                 .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "<time>")
                 .replaceAll("\"[0-9A-HJKMNP-TV-Z]{26}\"", "<transaction>")
                 .replaceAll("\"attempts\":1,\"lastError\":\"[^\"]*\",\"nextAttemptAt\":\"<time>\"", "\"attempts\":0");
@@ -197,7 +197,7 @@ class HotCallsTest {
     @Test
     void usualCallsAreCountedByTheirPath() {
         commit("by decision", BY_DECISION).by("application/json");
-        ask("pending", "").by("application/json");
+        inquiry("pending", "").by("application/json");
 
         List<String> counted = node.get("/actuator/prometheus")
                 .response()

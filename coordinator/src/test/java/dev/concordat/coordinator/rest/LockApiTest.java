@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.AwaitHeader;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks over HTTP, on one node with named principals. */
-@BesideTheLog
+@SequentialApplicationTests
 class LockApiTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -97,7 +97,7 @@ class LockApiTest {
     @Test
     void waitersAreGrantedInOrderOfArrival() throws Exception {
         long token = token(take("queue", "first", "1m", "0s"));
-        List<Future<Answer>> waiters = new ArrayList<>();
+        List<Future<Response>> waiters = new ArrayList<>();
         // The last ones join a long queue, and so wait to share an entry.
         List<String> holders = List.of("z", "a", "m", "b", "y", "c", "x", "d", "w", "e");
         for (String holder : holders) {
@@ -111,7 +111,7 @@ class LockApiTest {
                         .findValuesAsString("holder"))
                 .isEqualTo(holders);
         assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_locks_waiting 10.0");
-        for (Future<Answer> waiter : waiters) {
+        for (Future<Response> waiter : waiters) {
             assertThat(release("shop", "queue", token).status()).isEqualTo(204);
             token = token(waiter.get());
         }
@@ -147,11 +147,11 @@ class LockApiTest {
         assertThat(as("shop", "GET", "/v1/locks/c", null).status())
                 .as("all or none")
                 .isEqualTo(404);
-        Future<Answer> waiter = callers.submit(() -> lock("shop", second, "\"names\":[\"b\",\"c\"],\"wait\":\"30s\""));
+        Future<Response> waiter = callers.submit(() -> lock("shop", second, "\"names\":[\"b\",\"c\"],\"wait\":\"30s\""));
         awaitWaiters("b", 1);
 
         assertThat(transaction("shop", first, "/commit", BRANCH).text("status")).isEqualTo("committing");
-        Answer held = as("alice", "GET", "/v1/locks/b", null);
+        Response held = as("alice", "GET", "/v1/locks/b", null);
         assertThat(held.text("transaction")).isEqualTo(first.value());
         assertThat(release("alice", "b", token(held)).slug()).isEqualTo("lock-held");
         assertThat(lock("shop", first, "\"names\":[\"d\"]").slug()).isEqualTo("transaction-decided");
@@ -164,7 +164,7 @@ class LockApiTest {
 
     @Test
     void locksAreFreeWhenACommitRespondsAsCompleted() throws IOException {
-        try (SmallParticipant bank = new SmallParticipant("done", "")) {
+        try (FixedResultParticipant bank = new FixedResultParticipant("done", "")) {
             as("bank", "PUT", "/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"10m\"}");
             for (int i = 0; i < 10; i++) {
                 TransactionId id = node.newId();
@@ -172,7 +172,7 @@ class LockApiTest {
                                 .status())
                         .isEqualTo(200);
 
-                Answer commit = node.send(
+                Response commit = node.send(
                         "POST",
                         "/v1/transactions/" + id + "/commit",
                         BRANCH.replace("absent", "bank"),
@@ -195,7 +195,7 @@ class LockApiTest {
         Path data = directory.resolve("restarted");
         String body = "{\"holder\":\"%s\",\"ttl\":\"10m\",\"wait\":\"10m\"}";
         long token;
-        Future<Answer> waiter;
+        Future<Response> waiter;
         try (RunningNode stopping = RunningNode.start(data)) {
             token = token(stopping.put("/v1/locks/kept", body.formatted("one")));
             waiter = callers.submit(() -> stopping.put("/v1/locks/kept", body.formatted("two")));
@@ -205,7 +205,7 @@ class LockApiTest {
         assertThat(waiter.get().text("detail")).contains("shutting down");
 
         try (RunningNode restarted = RunningNode.start(data)) {
-            Answer kept = restarted.get("/v1/locks/kept");
+            Response kept = restarted.get("/v1/locks/kept");
             assertThat(token(kept)).isEqualTo(token);
             assertThat(kept.json().path("waiters")).isEmpty();
         }
@@ -232,7 +232,7 @@ class LockApiTest {
         TransactionId holder = node.newId();
         TransactionId victim = node.newId();
         lock("shop", holder, "\"names\":[\"cycle\"]");
-        Future<Answer> waiter = callers.submit(() -> lock("shop", victim, "\"names\":[\"cycle\"],\"wait\":\"30s\""));
+        Future<Response> waiter = callers.submit(() -> lock("shop", victim, "\"names\":[\"cycle\"],\"wait\":\"30s\""));
         awaitWaiters("cycle", 1);
 
         node.log()
@@ -245,7 +245,7 @@ class LockApiTest {
 
     @Test
     void onlyTheOwnerAndOperatorsReachATimedLock() {
-        Queue<Command.OfOperator> recorded = node.operators();
+        Queue<Command.OfOperator> recorded = node.operatorActions();
         long token = token(take("owned", "one", "1m", "0s"));
 
         assertThat(as("bank", "PUT", "/v1/locks/owned", "{\"holder\":\"one\",\"ttl\":\"1m\"}")
@@ -316,9 +316,9 @@ class LockApiTest {
     void locksAreListedInPages() {
         lock("shop", node.newId(), "\"names\":[\"zz1\",\"zz2\",\"zz3\"]");
 
-        Answer page = as("alice", "GET", "/v1/locks?after=zz&limit=2", null);
+        Response page = as("alice", "GET", "/v1/locks?after=zz&limit=2", null);
         assertThat(page.json().path("items").findValuesAsString("name")).containsExactly("zz1", "zz2");
-        Answer last = as("alice", "GET", "/v1/locks?limit=2&after=" + page.text("next"), null);
+        Response last = as("alice", "GET", "/v1/locks?limit=2&after=" + page.text("next"), null);
         assertThat(last.json().path("items").findValuesAsString("name")).containsExactly("zz3");
         assertThat(last.json().has("next")).isFalse();
     }
@@ -335,8 +335,8 @@ class LockApiTest {
         assertThat(lock("shop", node.newId(), "\"names\":[1]").text("detail")).contains("names[0]");
 
         TransactionId greedy = node.newId();
-        String most = IntStream.range(0, 64).mapToObj(i -> "\"n" + i + "\"").collect(Collectors.joining(","));
-        assertThat(lock("shop", greedy, "\"names\":[" + most + "]").status()).isEqualTo(200);
+        String max = IntStream.range(0, 64).mapToObj(i -> "\"n" + i + "\"").collect(Collectors.joining(","));
+        assertThat(lock("shop", greedy, "\"names\":[" + max + "]").status()).isEqualTo(200);
         assertThat(lock("shop", greedy, "\"names\":[\"one-more\"]").slug()).isEqualTo("too-large");
     }
 
@@ -351,12 +351,12 @@ class LockApiTest {
                         == count);
     }
 
-    private static long token(Answer answer) {
-        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
-        return answer.json().path("token").asLong();
+    private static long token(Response response) {
+        assertThat(response.status()).as(response.response().body()).isEqualTo(200);
+        return response.json().path("token").asLong();
     }
 
-    private static Answer take(String name, String holder, String ttl, String wait) {
+    private static Response take(String name, String holder, String ttl, String wait) {
         return as(
                 "shop",
                 "PUT",
@@ -364,7 +364,7 @@ class LockApiTest {
                 "{\"holder\":\"%s\",\"ttl\":\"%s\",\"wait\":\"%s\"}".formatted(holder, ttl, wait));
     }
 
-    private static Answer renew(String principal, String name, String holder, long token, String ttl) {
+    private static Response renew(String principal, String name, String holder, long token, String ttl) {
         return as(
                 principal,
                 "PUT",
@@ -372,19 +372,19 @@ class LockApiTest {
                 "{\"holder\":\"%s\",\"ttl\":\"%s\",\"token\":%s}".formatted(holder, ttl, token));
     }
 
-    private static Answer release(String principal, String name, long token) {
+    private static Response release(String principal, String name, long token) {
         return as(principal, "DELETE", "/v1/locks/" + name + "?token=" + token, null);
     }
 
-    private static Answer lock(String principal, TransactionId id, String fields) {
+    private static Response lock(String principal, TransactionId id, String fields) {
         return as(principal, "PUT", "/v1/transactions/" + id + "/locks", "{" + fields + "}");
     }
 
-    private static Answer transaction(String principal, TransactionId id, String action, String body) {
+    private static Response transaction(String principal, TransactionId id, String action, String body) {
         return as(principal, "POST", "/v1/transactions/" + id + action, body);
     }
 
-    private static Answer as(String principal, String method, String path, @Nullable String body) {
+    private static Response as(String principal, String method, String path, @Nullable String body) {
         return node.send(
                 method,
                 path,

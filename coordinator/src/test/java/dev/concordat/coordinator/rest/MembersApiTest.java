@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the operator's HTTP API for cluster membership. */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class MembersApiTest {
 
@@ -33,13 +33,13 @@ class MembersApiTest {
                         "--concordat.node-id=n2",
                         "--concordat.raft.members=n1=" + first,
                         "--concordat.raft.address=" + address)) {
-            Queue<Command.OfOperator> acts = n1.operators();
+            Queue<Command.OfOperator> actions = n1.operatorActions();
             assertThat(n2.get("/actuator/health/readiness").status()).isEqualTo(503);
             assertThat(n2.get("/actuator/health/readiness").response().body()).doesNotContain("no leader");
             assertThat(n2.get("/actuator/health/liveness").status()).isEqualTo(200);
             assertThat(n2.post("/v1/transactions", "{}").slug()).isEqualTo("unavailable");
 
-            Answer added = n1.put("/v1/cluster/members/n2", body(address, n2.base(), "standby"));
+            Response added = n1.put("/v1/cluster/members/n2", body(address, n2.base(), "standby"));
             assertThat(added.status()).as(added.response().body()).isEqualTo(200);
             assertThat(member(added, "n2").path("role").asString("")).isEqualTo("standby");
             assertThat(member(added, "n2").path("url").asString("")).isEqualTo(n2.base());
@@ -47,7 +47,7 @@ class MembersApiTest {
 
             assertThat(n1.post("/v1/cluster/leader", "{\"node\":\"n2\"}").slug())
                     .isEqualTo("membership-conflict");
-            Answer promoted = n2.put("/v1/cluster/members/n2", body(address, n2.base(), "voter"));
+            Response promoted = n2.put("/v1/cluster/members/n2", body(address, n2.base(), "voter"));
             assertThat(promoted.status()).as(promoted.response().body()).isEqualTo(200);
             assertThat(n1.post("/v1/cluster/leader", "{\"node\":\"n2\"}").text("leader"))
                     .isEqualTo("n2");
@@ -56,14 +56,14 @@ class MembersApiTest {
                     .isEqualTo("membership-conflict");
 
             // A leader that is requested to remove itself transfers leadership first.
-            Answer removed = n1.send("DELETE", "/v1/cluster/members/n2?reason=its%20disk%20is%20old", null);
+            Response removed = n1.send("DELETE", "/v1/cluster/members/n2?reason=its%20disk%20is%20old", null);
             assertThat(removed.status()).as(removed.response().body()).isEqualTo(200);
             assertThat(member(removed, "n2").isMissingNode()).isTrue();
-            assertThat(acts.stream().map(Command.RecordAction.class::cast))
+            assertThat(actions.stream().map(Command.RecordAction.class::cast))
                     .extracting(Command.RecordAction::action, Command.RecordAction::subject)
                     .startsWith(tuple("seat-standby", "n2"), tuple("hand-over", "n2"), tuple("seat-voter", "n2"))
                     .endsWith(tuple("remove-member", "n2"));
-            assertThat(acts)
+            assertThat(actions)
                     .last()
                     .isEqualTo(
                             new Command.RecordAction("anyone at 127.0.0.1", "remove-member", "n2", "its disk is old"));
@@ -77,7 +77,7 @@ class MembersApiTest {
         }
     }
 
-    private static JsonNode member(Answer view, String node) {
+    private static JsonNode member(Response view, String node) {
         for (JsonNode member : view.json().path("members")) {
             if (member.path("node").asString("").equals(node)) {
                 return member;

@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.Yaml;
  * Checks that {@code docs/api/openapi.yaml} matches the description that a node serves; {@code -Dopenapi.write}
  * regenerates it. The order of the schemas depends on the order in which the JVM lists methods.
  */
-@BesideTheLog
+@SequentialApplicationTests
 class OpenApiTest {
 
     private static final Path FILE = Path.of("..", "docs", "api", "openapi.yaml");

@@ -52,14 +52,14 @@ class OperatorShellTest {
     }
 
     /** The exit code and output of a command. */
-    private record Ended(int code, String out, String err) {
+    private record CommandResult(int code, String out, String err) {
 
         JsonNode json() {
             return JSON.readTree(out);
         }
     }
 
-    private static Ended run(Map<String, String> environment, String... words) {
+    private static CommandResult run(Map<String, String> environment, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.add("--coordinator=" + node.base());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -69,10 +69,10 @@ class OperatorShellTest {
                 environment,
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    private static Ended run(String... words) {
+    private static CommandResult run(String... words) {
         return run(Map.of("CONCORDAT_TOKEN", "0perator"), words);
     }
 
@@ -87,14 +87,14 @@ class OperatorShellTest {
             this.name = name;
             this.result = result;
             this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/", this::answer);
+            server.createContext("/", this::respond);
             server.start();
             node.put(
                     "/v1/participants/" + name + "/instances/1",
                     "{\"url\":\"http://127.0.0.1:" + server.getAddress().getPort() + "\",\"ttl\":\"PT1H\"}");
         }
 
-        private void answer(HttpExchange exchange) throws IOException {
+        private void respond(HttpExchange exchange) throws IOException {
             JsonNode call = JSON.readTree(exchange.getRequestBody().readAllBytes());
             StringBuilder results = new StringBuilder();
             call.path("branches").forEach(branch -> results.append(results.isEmpty() ? "" : ",")
@@ -172,18 +172,18 @@ class OperatorShellTest {
             String transaction = bank.commit();
             awaitState(transaction, "hazard");
 
-            Ended status = run("status");
+            CommandResult status = run("status");
             assertThat(status.code()).isEqualTo(3);
             assertThat(status.out()).contains("n1 leads, 1 of 1 node up", "VIOLATION  north", " show " + transaction);
             assertThat(run("list", "--participant=north").out()).contains(transaction, "north (HAZARD)");
             assertThat(run("show", transaction).out())
                     .contains("no row", " retry " + transaction, " resolve " + transaction);
 
-            Ended inVain = run("retry", transaction);
-            assertThat(inVain.code()).isEqualTo(3);
-            assertThat(inVain.out()).startsWith("Retried, and 1 branch did not do it: north.");
+            CommandResult failed = run("retry", transaction);
+            assertThat(failed.code()).isEqualTo(3);
+            assertThat(failed.out()).startsWith("Retried, and 1 branch did not do it: north.");
 
-            Ended resolved = run("resolve", transaction, "1", "--outcome=committed", "--reason=the row is there");
+            CommandResult resolved = run("resolve", transaction, "1", "--outcome=committed", "--reason=the row is there");
             assertThat(resolved.code()).as(resolved.err()).isZero();
             assertThat(resolved.err()).contains("this cannot be undone");
             assertThat(resolved.out()).contains("counts as committed", "the row is there");
@@ -191,11 +191,11 @@ class OperatorShellTest {
             String second = bank.commit();
             awaitState(second, "hazard");
             bank.result = "done";
-            Ended retried = run("retry", second);
+            CommandResult retried = run("retry", second);
             assertThat(retried.code()).isZero();
             assertThat(retried.out()).startsWith("Done: every branch has acknowledged.");
 
-            Ended doctor = run("doctor", "--json");
+            CommandResult doctor = run("doctor", "--json");
             assertThat(doctor.json().path("findings").valueStream())
                     .noneMatch(finding -> finding.path("subject").asString().equals("north"));
         }
@@ -208,12 +208,12 @@ class OperatorShellTest {
         bank.close();
         String transaction = bank.commit();
 
-        Ended doctor = run("doctor");
+        CommandResult doctor = run("doctor");
 
         assertThat(doctor.code()).isEqualTo(4);
         assertThat(doctor.out())
                 .contains("WARNING  south", "No instance of it is up, and it owes 1 branch", " show " + transaction);
-        Ended retried = run("retry", transaction);
+        CommandResult retried = run("retry", transaction);
         assertThat(retried.code()).isEqualTo(4);
         run("resolve", transaction, "1", "--outcome=aborted", "--reason=its database is gone");
     }
@@ -238,13 +238,13 @@ class OperatorShellTest {
         TransactionId id = node.newId();
         assertThat(inquire(id)).isEqualTo("pending");
 
-        Ended status = run("status");
+        CommandResult status = run("status");
         assertThat(status.code()).isNotZero();
         assertThat(status.out()).contains("at east", " abort " + id).doesNotContain("Nothing is in doubt");
         assertThat(run("doctor").out()).contains(" abort " + id).doesNotContain("Nothing is wrong");
         assertThat(scrape()).containsPattern("(?m)^concordat_branches_undecided(\\{.*})? 1.0$");
 
-        Ended aborted = run("abort", id.value());
+        CommandResult aborted = run("abort", id.value());
 
         assertThat(aborted.code()).as(aborted.err()).isZero();
         assertThat(run("status").out()).doesNotContain(id.value());
@@ -275,7 +275,7 @@ class OperatorShellTest {
         TransactionId id = node.newId();
         node.post("/v1/transactions/" + id + "/abort", "{}");
 
-        Ended refused = run(Map.of(), "retry", id.value());
+        CommandResult refused = run(Map.of(), "retry", id.value());
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err().lines()).singleElement().asString().contains("operator", "CONCORDAT_TOKEN");
@@ -286,12 +286,12 @@ class OperatorShellTest {
         Path file = directory.resolve("saved");
 
         assertThat(run("backup", "--to=" + file).code()).isZero();
-        assertThat(BackupCodec.isWhole(file)).isTrue();
+        assertThat(BackupCodec.isIntact(file)).isTrue();
         Files.writeString(file, "mine");
         assertThat(run("backup", "--to=" + file).err()).contains("--force");
         assertThat(file).hasContent("mine");
         assertThat(run("backup", "--to=" + file, "--force").code()).isZero();
-        assertThat(BackupCodec.isWhole(file)).isTrue();
+        assertThat(BackupCodec.isIntact(file)).isTrue();
         assertThat(run(Map.of(), "backup", "--to=" + file + "2").err().lines())
                 .singleElement()
                 .asString()

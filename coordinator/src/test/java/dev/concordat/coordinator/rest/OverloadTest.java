@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.web.overload.ThrottleSchedule;
-import dev.concordat.verification.support.KeptConnection;
+import dev.concordat.verification.support.KeepAliveConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an overloaded node rejects requests quickly, before any decision, and closes no connection. */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class OverloadTest {
 
@@ -35,14 +35,14 @@ class OverloadTest {
     @Test
     void rejectedClientKeepsItsConnectionAndIsServedLater(@TempDir Path directory) throws IOException {
         try (RunningNode node = RunningNode.start(directory);
-                KeptConnection connection = new KeptConnection(node.port())) {
+                KeepAliveConnection connection = new KeepAliveConnection(node.port())) {
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
-            int entered = fill(node.workload());
+            int entered = fill(node.admissionLimiter());
 
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(503);
             assertThat(connection.post("/v1/transactions/" + node.newId() + "/commit", BEGIN))
                     .isEqualTo(503);
-            RunningNode.Answer refusal = node.post("/v1/transactions", BEGIN);
+            RunningNode.Response refusal = node.post("/v1/transactions", BEGIN);
             assertThat(refusal.slug()).isEqualTo("overloaded");
             assertThat(refusal.text("detail")).contains("before anything was decided");
             assertThat(refusal.response().headers().firstValue("Retry-After"))
@@ -54,7 +54,7 @@ class OverloadTest {
                     .isEqualTo(200);
 
             for (int i = 0; i < entered; i++) {
-                node.workload().leave();
+                node.admissionLimiter().release();
             }
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
             assertThat(connection.opened()).as("connections").isEqualTo(1);
@@ -66,7 +66,7 @@ class OverloadTest {
     void throttlesClientsThatIgnoreRetryAfter(@TempDir Path directory) throws Exception {
         try (RunningNode node = RunningNode.start(directory);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-            fill(node.workload());
+            fill(node.admissionLimiter());
             long begin = System.nanoTime();
             List<Future<Integer>> refusals = IntStream.range(0, 100)
                     .mapToObj(caller ->
@@ -89,15 +89,15 @@ class OverloadTest {
         try (RunningNode node = RunningNode.start(directory);
                 Socket one = new Socket(InetAddress.getLoopbackAddress(), node.port());
                 Socket other = new Socket(InetAddress.getLoopbackAddress(), node.port());
-                KeptConnection connection = new KeptConnection(node.port())) {
+                KeepAliveConnection connection = new KeepAliveConnection(node.port())) {
             one.getOutputStream().write((head + "Transfer-Encoding: chunked\r\n\r\n").getBytes(US_ASCII));
             other.getOutputStream().write((head + "Content-Length: 65000\r\n\r\n{").getBytes(US_ASCII));
 
             // Wait until both requests have certainly been read. No permit may be missing at any time.
             Awaitility.await().during(Duration.ofMillis(500)).until(() -> {
-                int entered = fill(node.workload());
-                node.workload().leave(entered);
-                return entered == 2 * AdmissionLimiter.MOST_OF_ONE;
+                int entered = fill(node.admissionLimiter());
+                node.admissionLimiter().release(entered);
+                return entered == 2 * AdmissionLimiter.MAX_PERMITS_PER_REQUEST;
             });
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
         }
@@ -106,34 +106,34 @@ class OverloadTest {
     /** Clients in other languages may request votes in a grouped commit. */
     @Test
     void groupWaitingForVotesHoldsNoPermit(@TempDir Path directory) throws Exception {
-        CountDownLatch asked = new CountDownLatch(1);
-        CountDownLatch over = new CountDownLatch(1);
+        CountDownLatch requested = new CountDownLatch(1);
+        CountDownLatch done = new CountDownLatch(1);
         Supplier<String> slow = () -> {
-            asked.countDown();
+            requested.countDown();
             try {
-                return over.await(1, TimeUnit.MINUTES) ? "refused" : "too late";
+                return done.await(1, TimeUnit.MINUTES) ? "refused" : "too late";
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
         };
-        try (SmallParticipant bank = new SmallParticipant(slow, "");
+        try (FixedResultParticipant bank = new FixedResultParticipant(slow, "");
                 RunningNode node = RunningNode.start(directory)) {
             String id = node.post("/v1/transactions", "{}").text("transaction");
             String branch = "{\"branch\":\"1\",\"participant\":\"bank\",\"callback\":\"" + bank.url() + "\"}";
             assertThat(node.post("/v1/transactions/" + id + "/branches", branch).status())
                     .isEqualTo(201);
             String commits = "{\"commits\":[{\"transaction\":\"" + id + "\",\"branches\":[]}]"
-                    + " ".repeat(AdmissionLimiter.MOST_OF_ONE * 1_024) + "}";
+                    + " ".repeat(AdmissionLimiter.MAX_PERMITS_PER_REQUEST * 1_024) + "}";
             CompletableFuture<Integer> group = CompletableFuture.supplyAsync(
                     () -> node.post("/v1/commits", commits).status());
-            assertThat(asked.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(requested.await(1, TimeUnit.MINUTES)).isTrue();
 
             Awaitility.await().until(() -> {
-                int entered = fill(node.workload());
-                node.workload().leave(entered);
-                return entered == 2 * AdmissionLimiter.MOST_OF_ONE;
+                int entered = fill(node.admissionLimiter());
+                node.admissionLimiter().release(entered);
+                return entered == 2 * AdmissionLimiter.MAX_PERMITS_PER_REQUEST;
             });
-            over.countDown();
+            done.countDown();
 
             assertThat(group.get(1, TimeUnit.MINUTES)).isEqualTo(200);
         }
@@ -141,21 +141,21 @@ class OverloadTest {
 
     private static int refusals(int port, long end, boolean overNewConnections) throws IOException {
         int refused = 0;
-        try (KeptConnection connection = new KeptConnection(port)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
             while (System.nanoTime() < end) {
                 assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(503);
                 refused++;
                 if (overNewConnections) {
-                    connection.hangUp();
+                    connection.disconnect();
                 }
             }
         }
         return refused;
     }
 
-    private static int fill(AdmissionLimiter workload) {
+    private static int fill(AdmissionLimiter limiter) {
         int entered = 0;
-        while (workload.enter()) {
+        while (limiter.tryAcquire()) {
             entered++;
         }
         return entered;

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.log.FeatureLevels;
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Walks every route with every role against own, foreign and ownerless transactions (S25). */
-@BesideTheLog
+@SequentialApplicationTests
 class OwnershipMatrixTest {
 
     private static final List<String> OUTSIDERS = List.of("client", "participant", "both");
@@ -70,7 +70,7 @@ class OwnershipMatrixTest {
         for (String outsider : OUTSIDERS) {
             assertThat(walk(outsider, () -> node.newId().value(), lock).values())
                     .as(outsider)
-                    .noneMatch(answer -> answer.response().body().contains(id));
+                    .noneMatch(response -> response.response().body().contains(id));
             assertThat(view(outsider, id).status()).isEqualTo(403);
         }
         for (String reader : List.of("viewer", "operator")) {
@@ -91,10 +91,10 @@ class OwnershipMatrixTest {
         }
 
         for (String outsider : OUTSIDERS) {
-            Map<String, Answer> answers = walk(outsider, () -> id, lock);
+            Map<String, Response> responses = walk(outsider, () -> id, lock);
             assertThat(List.of("get", "commit", "abort", "enlist", "retry", "resolve"))
-                    .allSatisfy(operation -> assertThat(answers)
-                            .hasEntrySatisfying(operation, answer -> assertThat(answer.status())
+                    .allSatisfy(operation -> assertThat(responses)
+                            .hasEntrySatisfying(operation, response -> assertThat(response.status())
                                     .as("%s by %s", operation, outsider)
                                     .isEqualTo(403)));
         }
@@ -125,7 +125,7 @@ class OwnershipMatrixTest {
         send("both", "PUT", "/v1/transactions/" + older + "/locks", "{'names':['bait']}");
         String id = node.newId().value();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Answer> waiter = threads.submit(
+            Future<Response> waiter = threads.submit(
                     () -> send("shop", "PUT", "/v1/transactions/" + id + "/locks", "{'names':['bait'],'wait':'50s'}"));
 
             assertThat(reportUntilVictim("both", wait(older, id)).response().body())
@@ -154,8 +154,8 @@ class OwnershipMatrixTest {
     }
 
     /** Calls every operation of the API description, with a valid body if it can name a transaction or a lock. */
-    private static Map<String, Answer> walk(String who, Supplier<String> ids, String lock) {
-        Map<String, Answer> answers = new TreeMap<>();
+    private static Map<String, Response> walk(String principal, Supplier<String> ids, String lock) {
+        Map<String, Response> responses = new TreeMap<>();
         node.get("/v3/api-docs")
                 .json()
                 .path("paths")
@@ -179,18 +179,18 @@ class OwnershipMatrixTest {
                                 case "acquireTransactionLocks" -> "{'names':['" + lock + "']}";
                                 default -> operation.startsWith("acquireLock") ? "{'holder':'h','ttl':'1s'}" : null;
                             };
-                    Answer answer = send(who, method.toUpperCase(Locale.ROOT), target, body);
-                    assertThat(body != null && answer.status() == 400)
-                            .as(answer.response().body())
+                    Response response = send(principal, method.toUpperCase(Locale.ROOT), target, body);
+                    assertThat(body != null && response.status() == 400)
+                            .as(response.response().body())
                             .isFalse();
-                    answers.put(operation, answer);
+                    responses.put(operation, response);
                 }));
-        return answers;
+        return responses;
     }
 
-    private static String begin(String who, String lock) {
+    private static String begin(String principal, String lock) {
         String id = node.newId().value();
-        assertThat(send(who, "PUT", "/v1/transactions/" + id + "/locks", "{'names':['" + lock + "'],'timeout':'10m'}")
+        assertThat(send(principal, "PUT", "/v1/transactions/" + id + "/locks", "{'names':['" + lock + "'],'timeout':'10m'}")
                         .status())
                 .isEqualTo(200);
         return id;
@@ -204,33 +204,33 @@ class OwnershipMatrixTest {
         return "{'wait':'1','transaction':'%s','holder':{'transaction':'%s'}}".formatted(waiter, holder);
     }
 
-    private static Answer reportUntilVictim(String who, String... waits) {
+    private static Response reportUntilVictim(String principal, String... waits) {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(40))
                 .until(
-                        () -> report(who, waits),
-                        answer -> !answer.json().path("aborted").isEmpty());
+                        () -> report(principal, waits),
+                        response -> !response.json().path("aborted").isEmpty());
     }
 
-    private static Answer report(String who, String... waits) {
+    private static Response report(String principal, String... waits) {
         return send(
-                who,
+                principal,
                 "POST",
                 "/v1/waits",
-                "{'participant':'%s','instance':'i','waits':[%s]}".formatted(who, String.join(",", waits)));
+                "{'participant':'%s','instance':'i','waits':[%s]}".formatted(principal, String.join(",", waits)));
     }
 
-    private static Answer view(String who, String id) {
-        return send(who, "GET", "/v1/transactions/" + id, null);
+    private static Response view(String principal, String id) {
+        return send(principal, "GET", "/v1/transactions/" + id, null);
     }
 
-    private static Answer send(String who, String method, String path, @Nullable String body) {
+    private static Response send(String principal, String method, String path, @Nullable String body) {
         return node.send(
                 method,
                 path,
                 body == null ? null : body.replace('\'', '"'),
                 "Authorization",
-                "Bearer the-token-of-" + who,
+                "Bearer the-token-of-" + principal,
                 "Content-Type",
                 "application/json");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.log.FeatureLevels;
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Ports;
@@ -31,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests delivery by polling on three nodes, as an instance in any language uses it. */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class PollApiTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<RunningNode> NODES = new ArrayList<>();
     private static final ExecutorService THREADS = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -48,7 +48,7 @@ class PollApiTest {
             NODES.add(RunningNode.startUnready(
                     directory.resolve("n" + i), "--concordat.node-id=n" + i, "--concordat.raft.members=" + members));
         }
-        await().atMost(BOUND).until(() -> NODES.stream()
+        await().atMost(TIMEOUT).until(() -> NODES.stream()
                 .allMatch(node -> node.log().applied().nodes().level() == FeatureLevels.supported()));
     }
 
@@ -59,7 +59,7 @@ class PollApiTest {
     }
 
     private static RunningNode leader() {
-        return await().atMost(BOUND)
+        return await().atMost(TIMEOUT)
                 .until(
                         () -> NODES.stream()
                                 .filter(node -> node.log().status().ready())
@@ -73,7 +73,7 @@ class PollApiTest {
         return NODES.stream().filter(node -> !node.equals(leader)).toList().get(which);
     }
 
-    private static Answer register(String participant, String instance, String... databases) {
+    private static Response register(String participant, String instance, String... databases) {
         String named = Arrays.stream(databases)
                 .map(id -> "{\"id\":\"%s\",\"name\":\"database-%s\"}".formatted(id, id))
                 .collect(Collectors.joining(","));
@@ -88,7 +88,7 @@ class PollApiTest {
     }
 
     private static JsonNode nextOrder(RunningNode at, String participant, String instance) {
-        return await().atMost(BOUND)
+        return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .until(
                         () -> at.post(PollRequest.PATH, pollBody(participant, instance))
@@ -99,7 +99,7 @@ class PollApiTest {
 
     private static void report(RunningNode at, String participant, String instance, JsonNode order, String result) {
         JsonNode branch = order.path("branches").path(0);
-        Answer taken = at.post(PollRequest.PATH, """
+        Response taken = at.post(PollRequest.PATH, """
                 {"participant":"%s","channel":"%s","slot":0,"order":%s,"results":[{"transaction":%s,"branch":%s,"result":"%s"}]}
                 """.formatted(
                 participant, instance, order.path("id"), branch.path("transaction"), branch.path("branch"), result));
@@ -108,7 +108,7 @@ class PollApiTest {
 
     private static TransactionId commit(String participant, String branch) {
         TransactionId id = leader().newId();
-        Answer decided = leader().post("/v1/transactions/" + id + "/commit", """
+        Response decided = leader().post("/v1/transactions/" + id + "/commit", """
                 {"await":"decision","branches":[{"branch":"%s","participant":"%s","vote":"prepared"}]}
                 """.formatted(branch, participant));
         assertThat(decided.text("decision")).isEqualTo("commit");
@@ -116,7 +116,7 @@ class PollApiTest {
     }
 
     private static void awaitCommitted(TransactionId id) {
-        await().atMost(BOUND)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         leader().get("/v1/transactions/" + id).text("status").equals("committed"));
     }
@@ -125,7 +125,7 @@ class PollApiTest {
     void aVotingRoundOnOneFollowerReachesAnInstanceThatPollsAtAnother() throws Exception {
         assertThat(register("clinic", "i1").text("channel")).isEqualTo("i1");
         TransactionId id = leader().newId();
-        Future<Answer> decided = THREADS.submit(() -> follower(0).post("/v1/transactions/" + id + "/commit", """
+        Future<Response> decided = THREADS.submit(() -> follower(0).post("/v1/transactions/" + id + "/commit", """
                 {"await":"decision","branches":[{"branch":"1","participant":"clinic","instance":"i1"}]}
                 """));
 
@@ -177,7 +177,7 @@ class PollApiTest {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 200")
                     .doesNotContain(id.value());
-            await().atMost(BOUND).untilAsserted(() -> assertThat(leader().get("/v1/transactions/" + id)
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(leader().get("/v1/transactions/" + id)
                             .json()
                             .at("/branches/0/lastError")
                             .asString(""))
@@ -191,7 +191,7 @@ class PollApiTest {
     void rejectsAnInstanceThatSharesNoDatabaseWithARunningOne() {
         register("ledger", "i1", "daaaaa");
 
-        Answer rejected = register("ledger", "i2", "dbbbbb");
+        Response rejected = register("ledger", "i2", "dbbbbb");
 
         assertThat(rejected.slug()).isEqualTo("database-conflict");
         assertThat(rejected.text("detail")).contains("i1", "database-daaaaa", "i2", "database-dbbbbb");

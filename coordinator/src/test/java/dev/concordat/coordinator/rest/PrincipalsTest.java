@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests over HTTP which principal may act on which transaction. */
-@BesideTheLog
+@SequentialApplicationTests
 class PrincipalsTest {
 
     private static final String LIST =
@@ -54,13 +54,13 @@ class PrincipalsTest {
         node.close();
     }
 
-    private static Answer as(String principal, String method, String path, @Nullable String body) {
+    private static Response as(String principal, String method, String path, @Nullable String body) {
         String token = principal.equals("anyone") ? "shared-token-1" : "token-of-" + principal + "-1234";
         return node.send(method, path, body, "Authorization", "Bearer " + token, "Content-Type", "application/json");
     }
 
     private static String begun(String principal) {
-        Answer begun = as(principal, "POST", "/v1/transactions", "{}");
+        Response begun = as(principal, "POST", "/v1/transactions", "{}");
         assertThat(begun.status()).as(begun.response().body()).isEqualTo(201);
         return "/v1/transactions/" + begun.text("transaction");
     }
@@ -71,8 +71,8 @@ class PrincipalsTest {
 
         for (String other : List.of("rival", "bank-a", "bank-b", "bob", "anyone")) {
             for (String call : List.of("/commit", "/abort")) {
-                Answer answer = as(other, "POST", transaction + call, LIST.replace(",\"await\":\"decision\"", ""));
-                assertThat(answer.slug()).as(other + call).isEqualTo("forbidden");
+                Response response = as(other, "POST", transaction + call, LIST.replace(",\"await\":\"decision\"", ""));
+                assertThat(response.slug()).as(other + call).isEqualTo("forbidden");
             }
         }
         assertThat(as("rival", "GET", transaction, null).slug()).isEqualTo("forbidden");
@@ -95,13 +95,13 @@ class PrincipalsTest {
     @Test
     void operatorDecidesAnotherPrincipalsTransactionAndIsRecorded() {
         String transaction = begun("shop");
-        Queue<Command.OfOperator> acts = node.operators();
+        Queue<Command.OfOperator> actions = node.operatorActions();
 
         assertThat(as("alice", "POST", transaction + "/abort", "{\"reason\":\"stuck\"}")
                         .status())
                 .isEqualTo(200);
-        Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !acts.isEmpty());
-        assertThat(acts)
+        Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !actions.isEmpty());
+        assertThat(actions)
                 .containsExactly(new Command.RecordAction(
                         "alice", "abort", transaction.replace("/v1/transactions/", ""), "stuck"));
     }
@@ -148,14 +148,14 @@ class PrincipalsTest {
     }
 
     private static String outcome(String principal, String id, String more) {
-        Answer answer = as(
+        Response response = as(
                 principal,
                 "POST",
                 "/v1/outcomes",
                 "{\"inquiries\":[{\"transaction\":\"" + id + "\",\"branch\":\"1\"" + more + "}]}");
-        return answer.status() == 200
-                ? answer.json().path("outcomes").path(0).path("outcome").asString("")
-                : answer.slug();
+        return response.status() == 200
+                ? response.json().path("outcomes").path(0).path("outcome").asString("")
+                : response.slug();
     }
 
     @Test

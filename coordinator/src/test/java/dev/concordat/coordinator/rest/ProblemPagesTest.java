@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests that a problem's type URL opens without authentication, and that older starters still get the type they know.
  */
-@BesideTheLog
+@SequentialApplicationTests
 class ProblemPagesTest {
 
     @TempDir
@@ -33,12 +33,12 @@ class ProblemPagesTest {
 
     @Test
     void theTypeOfAProblemLeadsToAPageAboutIt() {
-        Answer refused = node.get("/v1/transactions");
+        Response refused = node.get("/v1/transactions");
         String type = refused.text("type");
         assertThat(type).endsWith("/unauthenticated");
         String page = URI.create(node.base() + "/v1/transactions").resolve(type).getPath();
 
-        Answer explained = node.get(page, "Accept", "application/json");
+        Response explained = node.get(page, "Accept", "application/json");
 
         assertThat(explained.status()).isEqualTo(200);
         assertThat(explained.response().headers().firstValue("Content-Type")).hasValue("text/html;charset=UTF-8");

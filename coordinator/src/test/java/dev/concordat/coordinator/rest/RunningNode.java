@@ -104,7 +104,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** A response: its status, its JSON body if there is one, and the raw response. */
-    record Answer(int status, JsonNode json, HttpResponse<String> response) {
+    record Response(int status, JsonNode json, HttpResponse<String> response) {
 
         String text(String field) {
             return json.path(field).asString("");
@@ -120,28 +120,28 @@ final class RunningNode implements AutoCloseable {
     }
 
     /** Collects operator commands from now on, in log order. */
-    Queue<Command.OfOperator> operators() {
-        Queue<Command.OfOperator> acts = new ConcurrentLinkedQueue<>();
+    Queue<Command.OfOperator> operatorActions() {
+        Queue<Command.OfOperator> actions = new ConcurrentLinkedQueue<>();
         context.getBean(AppliedFeed.class).subscribe(new AppliedListener() {
             @Override
-            public void applied(List<Effect> effects, CoordinatorState after) {
+            public void onApplied(List<Effect> effects, CoordinatorState after) {
                 for (Effect effect : effects) {
                     if (effect instanceof Effect.OperatorActed acted) {
-                        acts.add(acted.order());
+                        actions.add(acted.command());
                     }
                 }
             }
 
             @Override
-            public void leading(CoordinatorState state) {}
+            public void onLeaderReady(CoordinatorState state) {}
 
             @Override
-            public void notLeading() {}
+            public void onNotLeader() {}
         });
-        return acts;
+        return actions;
     }
 
-    AdmissionLimiter workload() {
+    AdmissionLimiter admissionLimiter() {
         return context.getBean(AdmissionLimiter.class);
     }
 
@@ -177,19 +177,19 @@ final class RunningNode implements AutoCloseable {
                         new Command.Begin(id, null, hour), List.of(new LockName(name)), hour));
     }
 
-    Answer get(String path, String... headers) {
+    Response get(String path, String... headers) {
         return send("GET", path, null, headers);
     }
 
-    Answer post(String path, String body) {
+    Response post(String path, String body) {
         return send("POST", path, body, "Content-Type", "application/json");
     }
 
-    Answer put(String path, String body) {
+    Response put(String path, String body) {
         return send("PUT", path, body, "Content-Type", "application/json");
     }
 
-    Answer send(String method, String path, @Nullable String body, String... headers) {
+    Response send(String method, String path, @Nullable String body, String... headers) {
         HttpRequest.BodyPublisher publisher = body == null
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofString(body, StandardCharsets.UTF_8);
@@ -202,12 +202,12 @@ final class RunningNode implements AutoCloseable {
         return send(request.build());
     }
 
-    Answer send(HttpRequest request) {
+    Response send(HttpRequest request) {
         try {
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
             String type = response.headers().firstValue("Content-Type").orElse("");
             JsonNode json = type.contains("json") ? MAPPER.readTree(response.body()) : MAPPER.createObjectNode();
-            return new Answer(response.statusCode(), json, response);
+            return new Response(response.statusCode(), json, response);
         } catch (IOException e) {
             throw new AssertionError(request + " got no answer", e);
         } catch (InterruptedException e) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data that a node exposes to Prometheus and the flight recorder. */
-@BesideTheLog
+@SequentialApplicationTests
 class ScrapeTest {
 
     @TempDir

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests every role against every OpenAPI operation. */
-@BesideTheLog
+@SequentialApplicationTests
 class SecurityMatrixTest {
 
     /** The roles allowed for each OpenAPI operation: client, participant or viewer. An operator is always allowed. */
@@ -66,7 +66,7 @@ class SecurityMatrixTest {
     /**
      * The kinds of caller. Each token is derived from the caller's name; a participant's name is {@code participant}.
      */
-    enum Who {
+    enum TestPrincipal {
         CLIENT("c"),
         PARTICIPANT("p"),
         VIEWER("v"),
@@ -75,7 +75,7 @@ class SecurityMatrixTest {
 
         private final String roles;
 
-        Who(String roles) {
+        TestPrincipal(String roles) {
             this.roles = roles;
         }
 
@@ -83,7 +83,7 @@ class SecurityMatrixTest {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        String[] shows() {
+        String[] authHeaders() {
             return new String[] {
                 "Authorization", "Bearer token-of-" + principal() + "-1234", "Content-Type", "application/json"
             };
@@ -96,9 +96,9 @@ class SecurityMatrixTest {
 
     record Call(String operation, String method, String path) {
 
-        String target(Who who) {
+        String target(TestPrincipal principal) {
             return path.replace("{id}", node.newId().value())
-                    .replace("{name}", who.principal())
+                    .replace("{name}", principal.principal())
                     .replace("{branch}", "1")
                     .replace("{instance}", "i1")
                     .replace("{node}", "n9");
@@ -153,15 +153,15 @@ class SecurityMatrixTest {
 
     @ParameterizedTest
     @EnumSource
-    void roleDeterminesAccess(Who who) {
+    void roleDeterminesAccess(TestPrincipal principal) {
         Map<String, String> wrong = new TreeMap<>();
         for (Call call : calls) {
-            Answer answer = node.send(call.method(), call.target(who), null, who.shows());
-            boolean refused = answer.status() == 403 && answer.slug().equals("forbidden");
-            if (refused == who.may(call.operation()) || answer.status() == 401) {
+            Response response = node.send(call.method(), call.target(principal), null, principal.authHeaders());
+            boolean refused = response.status() == 403 && response.slug().equals("forbidden");
+            if (refused == principal.may(call.operation()) || response.status() == 401) {
                 wrong.put(
                         call.operation(),
-                        answer.status() + " " + answer.response().body());
+                        response.status() + " " + response.response().body());
             }
         }
         assertThat(wrong).isEmpty();
@@ -185,10 +185,10 @@ class SecurityMatrixTest {
         all.add(new Call("", "GET", "//v1/transactions"));
         all.add(new Call("", "GET", "/console/live"));
         for (Call call : all) {
-            Answer answer = node.send(call.method(), call.target(Who.CLIENT), null, headers);
-            assertThat(answer.status()).as(call.toString()).isEqualTo(401);
-            assertThat(answer.slug()).isEqualTo("unauthenticated");
-            assertThat(answer.response().headers().firstValue("WWW-Authenticate"))
+            Response response = node.send(call.method(), call.target(TestPrincipal.CLIENT), null, headers);
+            assertThat(response.status()).as(call.toString()).isEqualTo(401);
+            assertThat(response.slug()).isEqualTo("unauthenticated");
+            assertThat(response.response().headers().firstValue("WWW-Authenticate"))
                     .isPresent();
         }
     }
@@ -196,16 +196,16 @@ class SecurityMatrixTest {
     @Test
     void sharedTokenAllowsEveryNonOperatorCall() {
         for (Call call : calls) {
-            Answer answer = node.send(
+            Response response = node.send(
                     call.method(),
-                    call.target(Who.CLIENT),
+                    call.target(TestPrincipal.CLIENT),
                     null,
                     "Authorization",
                     "Bearer " + SHARED,
                     "Content-Type",
                     "application/json");
             boolean forOperators = "---".equals(ALLOWED.get(call.operation()));
-            assertThat(answer.status() == 403).as(call.toString()).isEqualTo(forOperators);
+            assertThat(response.status() == 403).as(call.toString()).isEqualTo(forOperators);
         }
     }
 
@@ -230,12 +230,12 @@ class SecurityMatrixTest {
             })
     void noSpellingOfAUrlBypassesAuthorization(String path) {
         assertThat(node.send("POST", path, null).status()).isBetween(400, 405);
-        assertThat(node.send("POST", path, null, Who.CLIENT.shows()).status()).isBetween(400, 405);
+        assertThat(node.send("POST", path, null, TestPrincipal.CLIENT.authHeaders()).status()).isBetween(400, 405);
     }
 
     @Test
     void clientRoleCannotViewTheConsole() {
-        assertThat(node.get("/console/live", Who.CLIENT.shows()).slug()).isEqualTo("forbidden");
+        assertThat(node.get("/console/live", TestPrincipal.CLIENT.authHeaders()).slug()).isEqualTo("forbidden");
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code blocks of {@code docs/security.md} verbatim and checks that they behave as documented. */
-@BesideTheLog
+@SequentialApplicationTests
 @Tag("long")
 class SecurityPageTest {
 
@@ -46,9 +46,9 @@ class SecurityPageTest {
                 .toArray(String[]::new);
 
         try (RunningNode node = RunningNode.start(directory.resolve("data"), arguments)) {
-            String answers = bash(calls.replace("http://127.0.0.1:8700", node.base()));
+            String responses = bash(calls.replace("http://127.0.0.1:8700", node.base()));
 
-            assertThat(answers.lines())
+            assertThat(responses.lines())
                     .hasSizeGreaterThan(5)
                     .containsExactlyElementsOf(STATUS.matcher(calls)
                             .results()
@@ -99,9 +99,9 @@ class SecurityPageTest {
                 .redirectOutput(output)
                 .start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        String said = Files.readString(output.toPath());
-        assertThat(process.exitValue()).as(said).isZero();
-        return said;
+        String printed = Files.readString(output.toPath());
+        assertThat(process.exitValue()).as(printed).isZero();
+        return printed;
     }
 
     private static boolean isInstalled(String program) {

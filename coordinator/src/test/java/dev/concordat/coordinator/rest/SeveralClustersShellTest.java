@@ -33,7 +33,7 @@ class SeveralClustersShellTest {
     private static RunningNode b;
     private static List<String> newestFirst;
 
-    private record Ended(int code, String out, String err) {
+    private record CommandResult(int code, String out, String err) {
 
         JsonNode json() {
             return JsonMapper.shared().readTree(out);
@@ -59,7 +59,7 @@ class SeveralClustersShellTest {
         b.close();
     }
 
-    private static Ended run(String... words) {
+    private static CommandResult run(String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = Shell.run(
@@ -67,7 +67,7 @@ class SeveralClustersShellTest {
                 Map.of(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     private static String both() {
@@ -76,7 +76,7 @@ class SeveralClustersShellTest {
 
     @Test
     void statusGroupsTheNodesByTheClusterThatTheyReport() {
-        Ended status = run("status", both());
+        CommandResult status = run("status", both());
 
         assertThat(status.out()).contains("cluster a: n1 leads", "cluster b: n1 leads");
         assertThat(status.code()).isZero();
@@ -84,7 +84,7 @@ class SeveralClustersShellTest {
 
     @Test
     void statusReportsAClusterThatIsDownAlongsideTheOthers() {
-        Ended status = run("status", "--json", both(), "--coordinator=c=" + ClosedPort.URL);
+        CommandResult status = run("status", "--json", both(), "--coordinator=c=" + ClosedPort.URL);
 
         assertThat(status.json()
                         .path("clusters")
@@ -144,7 +144,7 @@ class SeveralClustersShellTest {
         String active =
                 a.post("/v1/transactions", "{}").json().path("transaction").asString();
 
-        Ended unfinished = run("drained", "--quiet=0s", "--coordinator=" + a.base());
+        CommandResult unfinished = run("drained", "--quiet=0s", "--coordinator=" + a.base());
 
         assertThat(unfinished.out()).contains("Cluster a is not drained", active);
         assertThat(unfinished.code()).isEqualTo(4);

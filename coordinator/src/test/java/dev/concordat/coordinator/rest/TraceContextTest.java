@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the trace context of a commit or abort request is propagated through the log to the participants. */
-@BesideTheLog
+@SequentialApplicationTests
 class TraceContextTest {
 
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -40,12 +40,12 @@ class TraceContextTest {
             String path = exchange.getRequestURI().getPath();
             CALLS.add(path + " " + exchange.getRequestHeaders().getFirst("traceparent"));
             String result = path.endsWith("/prepare") ? "prepared" : "done";
-            byte[] answer = body.replaceFirst("^.*\"branches\"", "{\"results\"")
+            byte[] response = body.replaceFirst("^.*\"branches\"", "{\"results\"")
                     .replaceAll("(\"branch\":\"[^\"]*\")", "$1,\"result\":\"" + result + "\"")
                     .getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(200, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
         participant.start();
@@ -67,7 +67,7 @@ class TraceContextTest {
     /** The console links to this trace. */
     @Test
     void theViewNamesTheTrace() {
-        ask("commit", ",\"vote\":\"prepared\"", TRACE);
+        send("commit", ",\"vote\":\"prepared\"", TRACE);
 
         assertThat(node.get("/v1/transactions?limit=1")
                         .json()
@@ -78,7 +78,7 @@ class TraceContextTest {
                 .isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
     }
 
-    private static String ask(String verb, String branch, String trace) {
+    private static String send(String verb, String branch, String trace) {
         String body = "{\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"callback\":\"http://127.0.0.1:"
                 + participant.getAddress().getPort() + "\"" + branch + "}]}";
         return node.send(
@@ -94,21 +94,21 @@ class TraceContextTest {
 
     @Test
     void traceReachesTheVotingRoundAndTheCommit() {
-        assertThat(ask("commit", "", TRACE)).isEqualTo("committed");
+        assertThat(send("commit", "", TRACE)).isEqualTo("committed");
 
         assertThat(CALLS).containsExactly("/prepare " + TRACE, "/commit " + TRACE);
     }
 
     @Test
     void traceReachesTheAbort() {
-        ask("abort", "", TRACE);
+        send("abort", "", TRACE);
 
         await().untilAsserted(() -> assertThat(CALLS).containsExactly("/abort " + TRACE));
     }
 
     @Test
     void ignoresAnInvalidTraceContext() {
-        assertThat(ask("commit", ",\"vote\":\"prepared\"", "00-x\u00e9" + "0".repeat(500)))
+        assertThat(send("commit", ",\"vote\":\"prepared\"", "00-x\u00e9" + "0".repeat(500)))
                 .isEqualTo("committed");
 
         assertThat(CALLS).containsExactly("/commit null");

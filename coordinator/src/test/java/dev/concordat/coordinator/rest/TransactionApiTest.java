@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.rest.RunningNode.Answer;
+import dev.concordat.coordinator.rest.RunningNode.Response;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.verification.support.ClosedPort;
@@ -24,7 +24,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests the tables of contract.md 2, row by row. */
-@BesideTheLog
+@SequentialApplicationTests
 class TransactionApiTest {
 
     private static final String PREPARED = "{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\"}";
@@ -54,30 +54,30 @@ class TransactionApiTest {
         return TransactionId.parse(node.post("/v1/transactions", "{}").text("transaction"));
     }
 
-    private static void refused(Answer answer, int status, String slug) {
-        assertThat(answer.status()).as(answer.response().body()).isEqualTo(status);
-        assertThat(answer.slug()).isEqualTo(slug);
+    private static void refused(Response response, int status, String slug) {
+        assertThat(response.status()).as(response.response().body()).isEqualTo(status);
+        assertThat(response.slug()).isEqualTo(slug);
     }
 
     @Test
     void beginReturnsLocationAndDeadline() {
-        Answer answer = node.post("/v1/transactions", "{\"name\":\"transfer\",\"timeout\":\"PT5M\"}");
-        assertThat(answer.status()).isEqualTo(201);
-        assertThat(answer.response().headers().firstValue("Location"))
-                .contains("/v1/transactions/" + answer.text("transaction"));
-        assertThat(answer.text("status")).isEqualTo("active");
-        assertThat(answer.text("name")).isEqualTo("transfer");
-        assertThat(answer.text("deadline")).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
+        Response response = node.post("/v1/transactions", "{\"name\":\"transfer\",\"timeout\":\"PT5M\"}");
+        assertThat(response.status()).isEqualTo(201);
+        assertThat(response.response().headers().firstValue("Location"))
+                .contains("/v1/transactions/" + response.text("transaction"));
+        assertThat(response.text("status")).isEqualTo("active");
+        assertThat(response.text("name")).isEqualTo("transfer");
+        assertThat(response.text("deadline")).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
         assertThat(Duration.between(
-                        Instant.parse(answer.json()
+                        Instant.parse(response.json()
                                 .path("timeline")
                                 .path(0)
                                 .path("at")
                                 .stringValue()),
-                        Instant.parse(answer.text("deadline"))))
+                        Instant.parse(response.text("deadline"))))
                 .isEqualTo(Duration.ofMinutes(5));
-        assertThat(answer.json().has("decision")).isFalse();
-        assertThat(answer.response().body()).doesNotContain("null");
+        assertThat(response.json().has("decision")).isFalse();
+        assertThat(response.response().body()).doesNotContain("null");
     }
 
     @Test
@@ -89,14 +89,14 @@ class TransactionApiTest {
     void enlistReturnsCreatedOnceAndThenOk() {
         TransactionId id = begun();
         String silent = "{\"branch\":\"1\",\"participant\":\"bank-a\"}";
-        Answer first = node.post(at(id) + "/branches", silent);
+        Response first = node.post(at(id) + "/branches", silent);
         assertThat(first.status()).isEqualTo(201);
         assertThat(first.text("state")).isEqualTo("enlisted");
         assertThat(node.post(at(id) + "/branches", silent).status()).isEqualTo(200);
-        Answer voted = node.post(at(id) + "/branches", PREPARED);
+        Response voted = node.post(at(id) + "/branches", PREPARED);
         assertThat(voted.status()).isEqualTo(200);
         assertThat(voted.text("vote")).isEqualTo("prepared");
-        Answer without = node.post(at(id) + "/branches", silent);
+        Response without = node.post(at(id) + "/branches", silent);
         assertThat(without.status()).isEqualTo(200);
         assertThat(without.text("vote")).isEqualTo("prepared");
         refused(node.post(at(id) + "/branches", PREPARED.replace("bank-a", "bank-b")), 409, "branch-conflict");
@@ -111,7 +111,7 @@ class TransactionApiTest {
                         node.post(at(id) + "/branches", held).status())
                 .as("the level rises soon after the start")
                 .isIn(200, 201));
-        Answer known = node.post(at(id) + "/branches", held);
+        Response known = node.post(at(id) + "/branches", held);
         assertThat(known.text("instance")).isEqualTo("clinic-1:8080");
         assertThat(known.response().body()).doesNotContain("null");
         refused(node.post(at(id) + "/branches", held.replace(":8080", ":8081")), 409, "branch-conflict");
@@ -119,7 +119,7 @@ class TransactionApiTest {
                 node.post(at(id) + "/branches", "{\"branch\":\"1\",\"participant\":\"clinic\"}"),
                 409,
                 "branch-conflict");
-        Answer voted = node.post(at(id) + "/branches", held.replace("\"instance", "\"vote\":\"prepared\",\"instance"));
+        Response voted = node.post(at(id) + "/branches", held.replace("\"instance", "\"vote\":\"prepared\",\"instance"));
         assertThat(voted.status()).isEqualTo(200);
         assertThat(voted.text("vote")).isEqualTo("prepared");
         assertThat(node.get(at(id))
@@ -139,21 +139,21 @@ class TransactionApiTest {
                         node.post(at(node.newId()) + "/commit", list).status())
                 .isNotEqualTo(503));
 
-        Answer answer = node.post(at(id) + "/commit", list);
+        Response response = node.post(at(id) + "/commit", list);
 
-        refused(answer, 409, "transaction-aborted");
-        assertThat(answer.text("reason")).isEqualTo("participant-unreachable");
+        refused(response, 409, "transaction-aborted");
+        assertThat(response.text("reason")).isEqualTo("participant-unreachable");
     }
 
     @Test
     void aBranchHasACallbackOrAnInstanceAndNotBoth() {
-        Answer answer = node.post(
+        Response response = node.post(
                 at(begun()) + "/branches",
                 "{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"i-7\"," + "\"callback\":\""
                         + ClosedPort.URL + "\"}");
 
-        refused(answer, 400, "invalid-request");
-        assertThat(answer.text("detail")).contains("remove either the callback or the instance");
+        refused(response, 400, "invalid-request");
+        assertThat(response.text("detail")).contains("remove either the callback or the instance");
     }
 
     @Test
@@ -166,12 +166,12 @@ class TransactionApiTest {
     @Test
     void commitWithABranchListDecidesWithoutBegin() {
         TransactionId id = node.newId();
-        Answer answer = node.post(at(id) + "/commit", BY_DECISION);
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.text("status")).isEqualTo("committing");
-        assertThat(answer.text("decision")).isEqualTo("commit");
-        assertThat(answer.json().has("deadline")).isFalse();
-        assertThat(node.post(at(id) + "/commit", BY_DECISION).text("decidedAt")).isEqualTo(answer.text("decidedAt"));
+        Response response = node.post(at(id) + "/commit", BY_DECISION);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.text("status")).isEqualTo("committing");
+        assertThat(response.text("decision")).isEqualTo("commit");
+        assertThat(response.json().has("deadline")).isFalse();
+        assertThat(node.post(at(id) + "/commit", BY_DECISION).text("decidedAt")).isEqualTo(response.text("decidedAt"));
         refused(node.post(at(id) + "/abort", "{}"), 409, "transaction-committed");
         String other = "{\"branches\":[" + PREPARED.replace("\"1\"", "\"9\"") + "]}";
         refused(node.post(at(id) + "/commit", other), 409, "branch-conflict");
@@ -179,17 +179,17 @@ class TransactionApiTest {
 
     @Test
     void commitOfReadOnlyBranchesCompletesImmediately() {
-        Answer answer = node.post(at(node.newId()) + "/commit", "{\"branches\":[" + READ_ONLY + "]}");
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.text("status")).isEqualTo("committed");
+        Response response = node.post(at(node.newId()) + "/commit", "{\"branches\":[" + READ_ONLY + "]}");
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.text("status")).isEqualTo("committed");
     }
 
     @Test
     void equalBranchesCountOnce() {
         TransactionId id = node.newId();
         String twice = "{\"await\":\"decision\",\"branches\":[" + PREPARED + "," + PREPARED + "]}";
-        Answer answer = node.post(at(id) + "/commit", twice);
-        assertThat(answer.json().path("branches").size()).isEqualTo(1);
+        Response response = node.post(at(id) + "/commit", twice);
+        assertThat(response.json().path("branches").size()).isEqualTo(1);
     }
 
     @Test
@@ -202,13 +202,13 @@ class TransactionApiTest {
     @Test
     void abortOfAnIdNeverSeenIsDurable() {
         TransactionId id = node.newId();
-        Answer answer =
+        Response response =
                 node.post(at(id) + "/abort", "{\"reason\":\"changed my mind\",\"branches\":[" + PREPARED + "]}");
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.text("reason")).isEqualTo("requested");
-        assertThat(answer.text("status")).isEqualTo("aborting");
-        assertThat(answer.json().path("timeline").toString()).contains("changed my mind");
-        Answer commit = node.post(at(id) + "/commit", BY_DECISION);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.text("reason")).isEqualTo("requested");
+        assertThat(response.text("status")).isEqualTo("aborting");
+        assertThat(response.json().path("timeline").toString()).contains("changed my mind");
+        Response commit = node.post(at(id) + "/commit", BY_DECISION);
         refused(commit, 409, "transaction-aborted");
         assertThat(commit.text("reason")).isEqualTo("requested");
         assertThat(commit.text("transaction")).isEqualTo(id.value());
@@ -219,9 +219,9 @@ class TransactionApiTest {
     void unreachableParticipantTurnsTheCommitIntoAnAbort() {
         TransactionId id = begun();
         node.post(at(id) + "/branches", "{\"branch\":\"1\",\"participant\":\"nowhere\"}");
-        Answer answer = node.post(at(id) + "/commit", "{\"timeout\":\"PT3S\"}");
-        refused(answer, 409, "transaction-aborted");
-        assertThat(answer.text("reason")).isEqualTo("participant-unreachable");
+        Response response = node.post(at(id) + "/commit", "{\"timeout\":\"PT3S\"}");
+        refused(response, 409, "transaction-aborted");
+        assertThat(response.text("reason")).isEqualTo("participant-unreachable");
     }
 
     @Test
@@ -233,7 +233,7 @@ class TransactionApiTest {
         List<String> seen = new ArrayList<>();
         String next = "";
         do {
-            Answer page = node.get("/v1/transactions?name=paged&limit=2" + (next.isEmpty() ? "" : "&after=" + next));
+            Response page = node.get("/v1/transactions?name=paged&limit=2" + (next.isEmpty() ? "" : "&after=" + next));
             page.json()
                     .path("items")
                     .forEach(item -> seen.add(item.path("transaction").stringValue()));
@@ -255,20 +255,20 @@ class TransactionApiTest {
     }
 
     @Test
-    void inquiriesAreAnsweredInTheirOrder() {
+    void returnsOutcomesInInquiryOrder() {
         TransactionId committed = node.newId();
         node.post(at(committed) + "/commit", BY_DECISION);
         TransactionId active = begun();
         TransactionId unknown = node.newId();
         TransactionId expired = node.newId();
-        Answer answer = node.post(
+        Response response = node.post(
                 "/v1/outcomes",
                 "{\"inquiries\":[" + inquiry(committed, "1", false) + "," + inquiry(committed, "7", false) + ","
                         + inquiry(active, "1", true) + "," + inquiry(unknown, "1", false) + ","
                         + inquiry(expired, "1", true) + "]}");
-        assertThat(answer.status()).isEqualTo(200);
+        assertThat(response.status()).isEqualTo(200);
         List<String> outcomes = new ArrayList<>();
-        answer.json()
+        response.json()
                 .path("outcomes")
                 .forEach(each -> outcomes.add(each.path("outcome").stringValue()));
         assertThat(outcomes).containsExactly("commit", "abort", "pending", "pending", "abort");
@@ -283,14 +283,14 @@ class TransactionApiTest {
         node.post(at(aborting) + "/abort", "{\"branches\":[" + PREPARED + "]}");
         TransactionId old = TransactionId.of(1_000, new byte[TransactionId.RANDOM_BYTES]);
 
-        Answer answer = node.post(
+        Response response = node.post(
                 "/v1/outcomes",
                 "{\"inquiries\":[" + inquiry(aborting, "1", false) + "," + inquiry(node.newId(), "1", false) + ","
                         + inquiry(old, "1", false) + "]}");
 
-        assertThat(answer.json().path("outcomes").valueStream().map(each -> each.has("forgottenBy")))
+        assertThat(response.json().path("outcomes").valueStream().map(each -> each.has("forgottenBy")))
                 .containsExactly(false, false, true);
-        assertThat(answer.json().path("outcomes").path(2).path("forgottenBy").stringValue())
+        assertThat(response.json().path("outcomes").path(2).path("forgottenBy").stringValue())
                 .isEqualTo("concordat");
     }
 
@@ -301,7 +301,7 @@ class TransactionApiTest {
     @Test
     void leasesAreGrantedListedAndReleased() {
         String path = "/v1/participants/bank-z/instances/host-1:8711";
-        Answer lease = node.put(path, "{\"url\":\"" + ClosedPort.URL + "/callbacks\",\"ttl\":\"PT30S\"}");
+        Response lease = node.put(path, "{\"url\":\"" + ClosedPort.URL + "/callbacks\",\"ttl\":\"PT30S\"}");
         assertThat(lease.status()).isEqualTo(200);
         assertThat(lease.text("participant")).isEqualTo("bank-z");
         assertThat(lease.text("instance")).isEqualTo("host-1:8711");
@@ -329,7 +329,7 @@ class TransactionApiTest {
         assertThat(node.send("POST", at(id) + "/retry", null).text("status")).isEqualTo("committing");
         String found = "{\"outcome\":\"committed\",\"reason\":\"the database is gone\"}";
         refused(node.post(at(id) + "/branches/9/resolve", found), 404, "branch-unknown");
-        Answer resolved = node.post(at(id) + "/branches/1/resolve", found);
+        Response resolved = node.post(at(id) + "/branches/1/resolve", found);
         assertThat(resolved.status()).isEqualTo(200);
         assertThat(resolved.text("status")).isEqualTo("committed");
         assertThat(resolved.json().path("branches").path(0).path("state").stringValue())
@@ -345,9 +345,9 @@ class TransactionApiTest {
         node.post(at(id) + "/commit", BY_DECISION);
         String resolve = at(id) + "/branches/1/resolve";
         node.post(resolve, "{\"outcome\":\"committed\",\"reason\":\"row 4711 is there\"}");
-        Answer again = node.post(resolve, "{\"outcome\":\"committed\",\"reason\":\"heard so\"}");
-        assertThat(again.status()).isEqualTo(200);
-        assertThat(again.json().path("timeline").toString())
+        Response repeated = node.post(resolve, "{\"outcome\":\"committed\",\"reason\":\"heard so\"}");
+        assertThat(repeated.status()).isEqualTo(200);
+        assertThat(repeated.json().path("timeline").toString())
                 .contains("row 4711 is there")
                 .doesNotContain("heard so");
         assertThat(output.getAll()).contains("row 4711 is there").doesNotContain("heard so");
@@ -356,7 +356,7 @@ class TransactionApiTest {
     @Test
     void theClusterShowsThisNodeAndItsAddress() {
         Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
-            Answer cluster = node.get("/v1/cluster");
+            Response cluster = node.get("/v1/cluster");
             assertThat(cluster.text("leader")).isEqualTo("n1");
             assertThat(cluster.json().path("members").path(0).path("role").stringValue())
                     .isEqualTo("leader");

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 class AdmissionLimiterTest {
 
     private final AtomicLong nanos = new AtomicLong();
-    private final AdmissionLimiter workload = new AdmissionLimiter(Duration.ZERO, nanos::get);
+    private final AdmissionLimiter limiter = new AdmissionLimiter(Duration.ZERO, nanos::get);
 
     private int enterAll() {
         int entered = 0;
-        while (workload.enter()) {
+        while (limiter.tryAcquire()) {
             entered++;
         }
         return entered;
@@ -27,21 +27,21 @@ class AdmissionLimiterTest {
 
     @Test
     void admitsCallsUpToTheLimit() {
-        assertThat(enterAll()).isEqualTo(AdmissionLimiter.MOST_WORKED_ON);
+        assertThat(enterAll()).isEqualTo(AdmissionLimiter.MAX_PERMITS);
 
-        workload.leave();
+        limiter.release();
         assertThat(enterAll()).isEqualTo(1);
     }
 
     @Test
     void reportsWhetherAtMostOneCallIsActive() {
-        assertThat(workload.isOneCallAtMost()).isTrue();
-        workload.enter();
-        assertThat(workload.isOneCallAtMost()).isTrue();
-        workload.enter();
-        assertThat(workload.isOneCallAtMost()).isFalse();
-        workload.leave();
-        assertThat(workload.isOneCallAtMost()).isTrue();
+        assertThat(limiter.hasAtMostOneRequest()).isTrue();
+        limiter.tryAcquire();
+        assertThat(limiter.hasAtMostOneRequest()).isTrue();
+        limiter.tryAcquire();
+        assertThat(limiter.hasAtMostOneRequest()).isFalse();
+        limiter.release();
+        assertThat(limiter.hasAtMostOneRequest()).isTrue();
     }
 
     /** This applies to a commit in a group, which holds fewer permits than it has commits. */
@@ -49,53 +49,53 @@ class AdmissionLimiterTest {
     void waitingCallWithoutItsOwnPermitReleasesNone() {
         enterAll();
 
-        int entered = workload.alsoWorkOn(() -> workload.whileWaiting(this::enterAll));
+        int entered = limiter.runWithExtraPermit(() -> limiter.runWithoutPermits(this::enterAll));
 
         assertThat(entered).isZero();
-        assertThat(workload.enter()).isFalse();
-        workload.leave();
-        assertThat(workload.enter()).isTrue();
+        assertThat(limiter.tryAcquire()).isFalse();
+        limiter.release();
+        assertThat(limiter.tryAcquire()).isTrue();
     }
 
     @Test
     void callWaitingForParticipantsReleasesItsPermit() {
         enterAll();
 
-        assertThat(workload.whileWaiting(this::enterAll)).isEqualTo(1);
-        assertThat(workload.enter()).as("the one that waited works again").isFalse();
-        workload.leave();
-        assertThat(workload.enter()).isFalse();
-        workload.leave();
-        assertThat(workload.enter()).isTrue();
+        assertThat(limiter.runWithoutPermits(this::enterAll)).isEqualTo(1);
+        assertThat(limiter.tryAcquire()).as("the one that waited works again").isFalse();
+        limiter.release();
+        assertThat(limiter.tryAcquire()).isFalse();
+        limiter.release();
+        assertThat(limiter.tryAcquire()).isTrue();
     }
 
     /** A group waits, and so does each commit within it. */
     @Test
     void nestedWaitReleasesPermitsOnlyOnce() {
-        workload.enter(AdmissionLimiter.MOST_OF_ONE);
+        limiter.tryAcquire(AdmissionLimiter.MAX_PERMITS_PER_REQUEST);
 
-        int entered = workload.whileWaiting(() -> workload.whileWaiting(this::enterAll));
+        int entered = limiter.runWithoutPermits(() -> limiter.runWithoutPermits(this::enterAll));
 
-        assertThat(entered).isEqualTo(AdmissionLimiter.MOST_WORKED_ON);
+        assertThat(entered).isEqualTo(AdmissionLimiter.MAX_PERMITS);
     }
 
     @Test
     void limitsWaitingCallsInAdditionToActiveOnes() {
-        assertThat(waitingInEachOther(0)).isEqualTo(AdmissionLimiter.MOST_WORKED_ON + AdmissionLimiter.MOST_WAITING);
-        assertThat(enterAll()).isEqualTo(AdmissionLimiter.MOST_WORKED_ON);
+        assertThat(waitingInEachOther(0)).isEqualTo(AdmissionLimiter.MAX_PERMITS + AdmissionLimiter.MAX_WAITING);
+        assertThat(enterAll()).isEqualTo(AdmissionLimiter.MAX_PERMITS);
     }
 
     /** A short burst causes no rejections. */
     @Test
     void queuesAShortBurst() {
-        AdmissionLimiter patient = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
-        for (int i = 0; i < AdmissionLimiter.MOST_WORKED_ON; i++) {
-            assertThat(patient.enter()).isTrue();
+        AdmissionLimiter withLongTimeout = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
+        for (int i = 0; i < AdmissionLimiter.MAX_PERMITS; i++) {
+            assertThat(withLongTimeout.tryAcquire()).isTrue();
         }
-        CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(patient::enter);
+        CompletableFuture<Boolean> next = CompletableFuture.supplyAsync(withLongTimeout::tryAcquire);
         assertThat(next).isNotDone();
 
-        patient.leave();
+        withLongTimeout.release();
 
         assertThat(next.orTimeout(1, TimeUnit.MINUTES).join()).isTrue();
     }
@@ -103,21 +103,21 @@ class AdmissionLimiterTest {
     /** Each queued request holds its buffers: 1,500 of them leave a small heap no memory for any work. */
     @Test
     void rejectsImmediatelyWhenTheQueueIsFull() {
-        AdmissionLimiter patient = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
-        for (int i = 0; i < AdmissionLimiter.MOST_WORKED_ON; i++) {
-            assertThat(patient.enter()).isTrue();
+        AdmissionLimiter withLongTimeout = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
+        for (int i = 0; i < AdmissionLimiter.MAX_PERMITS; i++) {
+            assertThat(withLongTimeout.tryAcquire()).isTrue();
         }
-        List<CompletableFuture<Boolean>> crowd = IntStream.range(0, AdmissionLimiter.MOST_AT_THE_DOOR + 20)
-                .mapToObj(i -> CompletableFuture.supplyAsync(patient::enter, Thread::startVirtualThread))
+        List<CompletableFuture<Boolean>> waiters = IntStream.range(0, AdmissionLimiter.MAX_QUEUED + 20)
+                .mapToObj(i -> CompletableFuture.supplyAsync(withLongTimeout::tryAcquire, Thread::startVirtualThread))
                 .toList();
         Awaitility.await()
-                .until(() -> crowd.stream().filter(CompletableFuture::isDone).count() == 20);
-        assertThat(crowd).filteredOn(CompletableFuture::isDone).allSatisfy(refused -> assertThat(refused.join())
+                .until(() -> waiters.stream().filter(CompletableFuture::isDone).count() == 20);
+        assertThat(waiters).filteredOn(CompletableFuture::isDone).allSatisfy(refused -> assertThat(refused.join())
                 .isFalse());
 
-        patient.leave(AdmissionLimiter.MOST_AT_THE_DOOR);
+        withLongTimeout.release(AdmissionLimiter.MAX_QUEUED);
 
-        assertThat(crowd.stream().filter(CompletableFuture::join)).hasSize(AdmissionLimiter.MOST_AT_THE_DOOR);
+        assertThat(waiters.stream().filter(CompletableFuture::join)).hasSize(AdmissionLimiter.MAX_QUEUED);
     }
 
     /**
@@ -127,13 +127,13 @@ class AdmissionLimiterTest {
     @Test
     void queuesNoMoreWorkThanIsActiveAfterARejection() {
         AdmissionLimiter full = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
-        assertThat(waitingOf(full, 1, AdmissionLimiter.MOST_AT_THE_DOOR + 1))
-                .isEqualTo(AdmissionLimiter.MOST_AT_THE_DOOR);
+        assertThat(waitingOf(full, 1, AdmissionLimiter.MAX_QUEUED + 1))
+                .isEqualTo(AdmissionLimiter.MAX_QUEUED);
 
-        assertThat(waitingOf(full, AdmissionLimiter.MOST_OF_ONE, 10)).isEqualTo(2);
+        assertThat(waitingOf(full, AdmissionLimiter.MAX_PERMITS_PER_REQUEST, 10)).isEqualTo(2);
 
         nanos.addAndGet(AdmissionLimiter.OVERLOADED_FOR.toNanos());
-        assertThat(waitingOf(full, AdmissionLimiter.MOST_OF_ONE, 10))
+        assertThat(waitingOf(full, AdmissionLimiter.MAX_PERMITS_PER_REQUEST, 10))
                 .as("a burst")
                 .isEqualTo(10);
     }
@@ -142,13 +142,13 @@ class AdmissionLimiterTest {
      * Returns how many of the calls queue while all permits are taken. They are served afterwards, which restores the
      * initial state.
      */
-    private static int waitingOf(AdmissionLimiter workload, int placesOfEach, int count) {
-        assertThat(workload.enter(AdmissionLimiter.MOST_WORKED_ON)).isTrue();
+    private static int waitingOf(AdmissionLimiter limiter, int permitsEach, int count) {
+        assertThat(limiter.tryAcquire(AdmissionLimiter.MAX_PERMITS)).isTrue();
         List<Thread> callers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Thread caller = Thread.startVirtualThread(() -> {
-                if (workload.enter(placesOfEach)) {
-                    workload.leave(placesOfEach);
+                if (limiter.tryAcquire(permitsEach)) {
+                    limiter.release(permitsEach);
                 }
             });
             callers.add(caller);
@@ -157,20 +157,20 @@ class AdmissionLimiterTest {
                     .until(() -> caller.getState() == Thread.State.TIMED_WAITING || !caller.isAlive());
         }
         int waiting = (int) callers.stream().filter(Thread::isAlive).count();
-        workload.leave(AdmissionLimiter.MOST_WORKED_ON);
+        limiter.release(AdmissionLimiter.MAX_PERMITS);
         Awaitility.await().until(() -> callers.stream().noneMatch(Thread::isAlive));
         return waiting;
     }
 
     /** Nests calls: each admitted call waits, and the next one arrives meanwhile. */
     private int waitingInEachOther(int before) {
-        if (!workload.enter()) {
+        if (!limiter.tryAcquire()) {
             return before;
         }
         try {
-            return workload.whileWaiting(() -> waitingInEachOther(before + 1));
+            return limiter.runWithoutPermits(() -> waitingInEachOther(before + 1));
         } finally {
-            workload.leave();
+            limiter.release();
         }
     }
 }

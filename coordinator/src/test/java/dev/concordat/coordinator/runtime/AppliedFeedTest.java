@@ -11,49 +11,49 @@ import org.junit.jupiter.api.Test;
 class AppliedFeedTest {
 
     private final AppliedFeed feed = new AppliedFeed();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
 
     private final AppliedListener listener = new AppliedListener() {
         @Override
-        public void applied(List<Effect> effects, CoordinatorState after) {
-            heard.add("applied");
+        public void onApplied(List<Effect> effects, CoordinatorState after) {
+            received.add("applied");
         }
 
         @Override
-        public void leading(CoordinatorState state) {
-            heard.add("leading");
+        public void onLeaderReady(CoordinatorState state) {
+            received.add("leading");
         }
 
         @Override
-        public void notLeading() {
-            heard.add("not leading");
+        public void onNotLeader() {
+            received.add("not leading");
         }
     };
 
     @Test
     void listenerAddedAfterTheElectionIsNotified() {
-        feed.leading(3);
+        feed.onLeaderReady(3);
         feed.subscribe(listener);
 
-        assertThat(heard).containsExactly("leading");
+        assertThat(received).containsExactly("leading");
     }
 
     @Test
     void listenerAddedAfterLeadershipWasLostIsNotNotified() {
-        feed.leading(3);
-        feed.notLeading();
+        feed.onLeaderReady(3);
+        feed.onNotLeader();
         feed.subscribe(listener);
 
-        assertThat(heard).isEmpty();
+        assertThat(received).isEmpty();
     }
 
     @Test
     void forwardsAllEventsInOrder() {
         feed.subscribe(listener);
-        feed.leading(1);
-        feed.applied(7, List.of(), CoordinatorState.empty());
-        feed.notLeading();
+        feed.onLeaderReady(1);
+        feed.onApplied(7, List.of(), CoordinatorState.empty());
+        feed.onNotLeader();
 
-        assertThat(heard).containsExactly("leading", "applied", "not leading");
+        assertThat(received).containsExactly("leading", "applied", "not leading");
     }
 }

@@ -41,7 +41,7 @@ class CommitFlowTest {
 
             assertThat(decided(reply).status()).isEqualTo(Status.COMMITTING);
             assertThat(fixture.log.entries()).isEqualTo(1);
-            assertThat(fixture.voting.asked).isEmpty();
+            assertThat(fixture.voting.requests).isEmpty();
         }
 
         @Test
@@ -54,7 +54,7 @@ class CommitFlowTest {
 
         @Test
         void aListWithoutAnythingToCommitNeedsAnEntryOnceTheTransactionWasAborted() {
-            fixture.coordinator.abort(id, null, List.of(), Requester.NOBODY);
+            fixture.coordinator.abort(id, null, List.of(), Requester.UNIDENTIFIED);
 
             Reply reply = fixture.commit(id, branch("1", Vote.READ_ONLY));
 
@@ -78,7 +78,7 @@ class CommitFlowTest {
             Reply reply = fixture.commit(id, branch("1", Vote.PREPARED), branch("2", null));
 
             assertThat(decided(reply).decision()).isEqualTo(Decision.COMMIT);
-            assertThat(fixture.voting.asked).singleElement().satisfies(asked -> assertThat(asked.branches())
+            assertThat(fixture.voting.requests).singleElement().satisfies(requested -> assertThat(requested.branches())
                     .containsExactly(new BranchId("2")));
             assertThat(fixture.log.entries()).isEqualTo(1);
         }
@@ -86,7 +86,7 @@ class CommitFlowTest {
         @Test
         void requestsTheVoteOfAnEnlistedBranchToo() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.UNIDENTIFIED);
 
             Reply reply = fixture.commit(begun, branch("2", Vote.PREPARED));
 
@@ -97,13 +97,13 @@ class CommitFlowTest {
         @Test
         void branchEnlistedDuringTheRoundVotesInAnotherRound() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
-            fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("2", null), Requester.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.UNIDENTIFIED);
+            fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("2", null), Requester.UNIDENTIFIED);
 
             Reply reply = fixture.commit(begun);
 
-            assertThat(fixture.voting.asked).hasSize(2);
-            assertThat(fixture.voting.asked.get(1).branches()).containsExactly(new BranchId("2"));
+            assertThat(fixture.voting.requests).hasSize(2);
+            assertThat(fixture.voting.requests.get(1).branches()).containsExactly(new BranchId("2"));
             assertThat(decided(reply).branches().all()).hasSize(2);
         }
 
@@ -135,12 +135,12 @@ class CommitFlowTest {
         @Test
         void aRefusalAbortsEvenIfTheBranchWasEnlistedAsPreparedMeanwhile() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.UNIDENTIFIED);
             TreeMap<BranchId, Vote> votes = new TreeMap<>();
             votes.put(new BranchId("1"), Vote.REFUSED);
             fixture.voting.next = new RoundResult.Failed(AbortReason.VOTE_REFUSED, "no", votes);
             fixture.voting.during =
-                    () -> fixture.coordinator.enlist(begun, branch("1", Vote.PREPARED), Requester.NOBODY);
+                    () -> fixture.coordinator.enlist(begun, branch("1", Vote.PREPARED), Requester.UNIDENTIFIED);
 
             assertThat(decided(fixture.commit(begun)).decision()).isEqualTo(Decision.ABORT);
         }
@@ -148,12 +148,12 @@ class CommitFlowTest {
         @Test
         void deadlineLimitsTheRoundAndBecomesTheAbortReason() {
             TransactionId begun = begin(Duration.ofSeconds(2));
-            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.UNIDENTIFIED);
             fixture.voting.next = new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, "slow", new TreeMap<>());
 
             Reply reply = fixture.commit(begun);
 
-            assertThat(fixture.voting.asked.getFirst().within()).isEqualTo(Duration.ofSeconds(2));
+            assertThat(fixture.voting.requests.getFirst().within()).isEqualTo(Duration.ofSeconds(2));
             assertThat(decided(reply)).isInstanceOfSatisfying(Aborting.class, aborting -> assertThat(aborting.reason())
                     .isEqualTo(AbortReason.DEADLINE_PASSED));
         }
@@ -162,10 +162,10 @@ class CommitFlowTest {
         void decidedTransactionGetsNoFurtherVotingRound() {
             fixture.commit(id, branch("1", null));
 
-            Reply again = fixture.commit(id, branch("1", null));
+            Reply repeated = fixture.commit(id, branch("1", null));
 
-            assertThat(decided(again).decision()).isEqualTo(Decision.COMMIT);
-            assertThat(fixture.voting.asked).hasSize(1);
+            assertThat(decided(repeated).decision()).isEqualTo(Decision.COMMIT);
+            assertThat(fixture.voting.requests).hasSize(1);
         }
     }
 
@@ -180,7 +180,7 @@ class CommitFlowTest {
 
         @Test
         void forgottenTransactionIsReportedAsForgotten() {
-            TransactionId old = fixture.idMadeAt(RuntimeFixture.NOW.minus(Duration.ofHours(2)));
+            TransactionId old = fixture.idCreatedAt(RuntimeFixture.NOW.minus(Duration.ofHours(2)));
 
             assertThat(rejection(fixture.commit(old))).isInstanceOf(Rejection.OutcomeForgotten.class);
             assertThat(rejection(fixture.coordinator.find(old))).isInstanceOf(Rejection.OutcomeForgotten.class);
@@ -192,7 +192,7 @@ class CommitFlowTest {
 
         @Test
         void aLostEntryIsProposedAgain() {
-            fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
+            fixture.log.next(FakeLog.AppendOutcome.LOST_AND_INDETERMINATE);
 
             assertThat(decided(fixture.commit(id, branch("1", Vote.PREPARED))).decision())
                     .isEqualTo(Decision.COMMIT);
@@ -200,7 +200,7 @@ class CommitFlowTest {
 
         @Test
         void entryAppliedWithoutAReplyIsProposedAgainWithTheSameResult() {
-            fixture.log.next(FakeLog.Fate.APPLIED_AND_INDETERMINATE);
+            fixture.log.next(FakeLog.AppendOutcome.APPLIED_AND_INDETERMINATE);
 
             assertThat(decided(fixture.commit(id, branch("1", Vote.PREPARED))).decision())
                     .isEqualTo(Decision.COMMIT);
@@ -217,19 +217,19 @@ class CommitFlowTest {
 
         @Test
         void rejectionAfterAnIndeterminateAttemptIsIndeterminate() {
-            fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
-            LogAccess impatient = new LogAccess(fixture.log, oneLostThenRefused(), RuntimeFixture.SHORT);
+            fixture.log.next(FakeLog.AppendOutcome.LOST_AND_INDETERMINATE);
+            LogAccess withShortTimeout = new LogAccess(fixture.log, oneLostThenRefused(), RuntimeFixture.SHORT);
 
-            assertThatThrownBy(() -> impatient.apply(new Command.AdvanceTime()))
+            assertThatThrownBy(() -> withShortTimeout.apply(new Command.AdvanceTime()))
                     .isInstanceOf(IndeterminateException.class);
         }
 
         private Proposer oneLostThenRefused() {
             GroupCommit real = fixture.proposer;
             return command -> {
-                var answer = real.submit(command);
+                var response = real.submit(command);
                 fixture.log.stepDown();
-                return answer;
+                return response;
             };
         }
     }
@@ -239,51 +239,51 @@ class CommitFlowTest {
      * them.
      */
     @Nested
-    class BegunBesideOthers {
+    class InAGroup {
 
         private PendingCall<Reply> begin(TransactionId of, BranchSpec... branches) {
             return fixture.coordinator.beginCommit(
-                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.NOBODY);
+                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
         }
 
         @Test
         void commitWithAllVotesCompletesWithItsEntry() {
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
-            Reply soon = Objects.requireNonNull(begun.soon());
+            Reply soon = Objects.requireNonNull(begun.awaitFirstEntry());
 
             assertThat(decided(soon).status()).isEqualTo(Status.COMMITTING);
-            assertThat(begun.end()).isSameAs(soon);
+            assertThat(begun.await()).isSameAs(soon);
             assertThat(fixture.log.entries()).isEqualTo(1);
         }
 
         @Test
         void defersTheVotingRoundToEnd() {
             TransactionId silent = CommitFlowTest.this.begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(silent, branch("1", null), Requester.NOBODY);
+            fixture.coordinator.enlist(silent, branch("1", null), Requester.UNIDENTIFIED);
             PendingCall<Reply> begun = begin(silent, branch("2", Vote.PREPARED));
 
-            assertThat(begun.soon()).isNull();
-            assertThat(fixture.voting.asked).isEmpty();
-            assertThat(decided(begun.end()).decision()).isEqualTo(Decision.COMMIT);
+            assertThat(begun.awaitFirstEntry()).isNull();
+            assertThat(fixture.voting.requests).isEmpty();
+            assertThat(decided(begun.await()).decision()).isEqualTo(Decision.COMMIT);
         }
 
         @Test
         void defersTheStateReadToEnd() {
             PendingCall<Reply> begun = begin(id, branch("1", Vote.READ_ONLY));
 
-            assertThat(begun.soon()).isNull();
-            assertThat(decided(begun.end()).status()).isEqualTo(Status.COMMITTED);
+            assertThat(begun.awaitFirstEntry()).isNull();
+            assertThat(decided(begun.await()).status()).isEqualTo(Status.COMMITTED);
         }
 
         /** The first attempt may be in the log, and a rejection of the next attempt does not change that (R6). */
         @Test
         void indeterminateFirstEntryStaysIndeterminateInEnd() {
-            fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
+            fixture.log.next(FakeLog.AppendOutcome.LOST_AND_INDETERMINATE);
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
-            assertThat(begun.soon()).isNull();
+            assertThat(begun.awaitFirstEntry()).isNull();
             fixture.log.stepDown();
-            assertThatThrownBy(begun::end).isInstanceOf(IndeterminateException.class);
+            assertThatThrownBy(begun::await).isInstanceOf(IndeterminateException.class);
         }
 
         @Test
@@ -291,8 +291,8 @@ class CommitFlowTest {
             fixture.log.stepDown();
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
-            assertThat(begun.soon()).isNull();
-            assertThatThrownBy(begun::end).isInstanceOf(UnavailableException.class);
+            assertThat(begun.awaitFirstEntry()).isNull();
+            assertThatThrownBy(begun::await).isInstanceOf(UnavailableException.class);
         }
     }
 
@@ -301,26 +301,26 @@ class CommitFlowTest {
         Reply decision = fixture.commit(id, branch("1", Vote.PREPARED));
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
-        Reply again = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.NOBODY);
+        Reply repeated = fixture.coordinator.commit(
+                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.UNIDENTIFIED);
 
         assertThat(decided(decision).status()).isEqualTo(Status.COMMITTING);
-        assertThat(decided(again)).isInstanceOf(Committed.class);
+        assertThat(decided(repeated)).isInstanceOf(Committed.class);
     }
 
     @Test
     @Timeout(20)
     void abortReturnsWithoutWaitingForDeliveries() {
-        fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.NOBODY);
+        fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.UNIDENTIFIED);
 
         Reply reply = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.NOBODY);
+                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.UNIDENTIFIED);
 
         assertThat(decided(reply).status()).isEqualTo(Status.ABORTING);
     }
 
     private TransactionId begin(Duration timeout) {
-        return fixture.coordinator.begin("test", timeout, Requester.NOBODY) instanceof Reply.Accepted accepted
+        return fixture.coordinator.begin("test", timeout, Requester.UNIDENTIFIED) instanceof Reply.Accepted accepted
                 ? accepted.transaction().id()
                 : id;
     }

@@ -31,9 +31,9 @@ class CommitPlanTest {
     private static final Duration VOTING = Duration.ofSeconds(5);
     private static final Reply CONFLICT = new Reply.Rejected(new Rejection.BranchConflict(ID, new BranchId("1")));
 
-    private final NoRoomException full = new NoRoomException("full");
+    private final InsufficientSpaceException full = new InsufficientSpaceException("full");
 
-    private static CommitPlan commitment(BranchSpec... branches) {
+    private static CommitPlan plan(BranchSpec... branches) {
         return new CommitPlan(new CommitOrder(ID, List.of(branches), VOTING, Duration.ZERO), NANOS);
     }
 
@@ -64,50 +64,50 @@ class CommitPlanTest {
         void listWithAllVotesIsProposedImmediately() {
             BranchSpec[] list = {branch("1", Vote.PREPARED), branch("2", Vote.READ_ONLY)};
 
-            assertThat(commitment(list).start()).isEqualTo(commit(list));
+            assertThat(plan(list).start()).isEqualTo(commit(list));
         }
 
         @Test
         void listWithAMissingVoteOrNothingToCommitGetsADryRun() {
-            assertThat(commitment(branch("1", Vote.PREPARED), branch("2", null)).start())
+            assertThat(plan(branch("1", Vote.PREPARED), branch("2", null)).start())
                     .isEqualTo(new Step.Read());
-            assertThat(commitment(branch("1", Vote.READ_ONLY)).start()).isEqualTo(new Step.Read());
-            assertThat(commitment().start()).isEqualTo(new Step.Read());
+            assertThat(plan(branch("1", Vote.READ_ONLY)).start()).isEqualTo(new Step.Read());
+            assertThat(plan().start()).isEqualTo(new Step.Read());
         }
 
         @Test
         void proposesTheCommandIfTheDryRunChangesTheState() {
-            CommitPlan commitment = commitment();
-            commitment.start();
+            CommitPlan plan = plan();
+            plan.start();
             CoordinatorState voted = state(begin(Duration.ofMinutes(1)), enlist(branch("1", Vote.PREPARED)));
 
-            assertThat(commitment.read(voted, NOW)).isEqualTo(commit());
+            assertThat(plan.onRead(voted, NOW)).isEqualTo(commit());
         }
 
         @Test
         void returnsAnExistingDecisionFromTheDryRun() {
-            CommitPlan commitment = commitment();
-            commitment.start();
+            CommitPlan plan = plan();
+            plan.start();
             CoordinatorState decided = state(new Command.DecideCommit(ID, List.of(branch("1", Vote.PREPARED))));
 
-            assertThat(commitment.read(decided, NOW)).isInstanceOf(Step.Answer.class);
+            assertThat(plan.onRead(decided, NOW)).isInstanceOf(Step.Respond.class);
         }
 
         @Test
         void returnsAConflictWithTheCallersOwnList() {
-            CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
-            commitment.start();
+            CommitPlan plan = plan(branch("1", Vote.PREPARED));
+            plan.start();
 
-            assertThat(commitment.applied(CONFLICT)).isEqualTo(new Step.Answer(CONFLICT));
+            assertThat(plan.onApplied(CONFLICT)).isEqualTo(new Step.Respond(CONFLICT));
         }
 
         @Test
         void conflictWithCollectedVotesFallsBackToTheCallersList() {
-            CommitPlan commitment = asked(branch("1", null));
-            assertThat(commitment.voted(unanimous("1"))).isEqualTo(commit(branch("1", Vote.PREPARED)));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
+            assertThat(plan.onVotes(unanimous("1"))).isEqualTo(commit(branch("1", Vote.PREPARED)));
 
-            assertThat(commitment.applied(CONFLICT)).isEqualTo(new Step.Read());
-            assertThat(commitment.applied(CONFLICT)).isEqualTo(new Step.Answer(CONFLICT));
+            assertThat(plan.onApplied(CONFLICT)).isEqualTo(new Step.Read());
+            assertThat(plan.onApplied(CONFLICT)).isEqualTo(new Step.Respond(CONFLICT));
         }
     }
 
@@ -116,30 +116,30 @@ class CommitPlanTest {
 
         @Test
         void eachBranchIsNamedOnceWithItsVote() {
-            CommitPlan commitment = commitment(branch("1", Vote.PREPARED), branch("2", null));
-            commitment.start();
-            commitment.read(state(begin(Duration.ofMinutes(1)), enlist(branch("3", null))), NOW);
+            CommitPlan plan = plan(branch("1", Vote.PREPARED), branch("2", null));
+            plan.start();
+            plan.onRead(state(begin(Duration.ofMinutes(1)), enlist(branch("3", null))), NOW);
 
-            assertThat(commitment.voted(unanimous("2", "3")))
+            assertThat(plan.onVotes(unanimous("2", "3")))
                     .isEqualTo(
                             commit(branch("1", Vote.PREPARED), branch("2", Vote.PREPARED), branch("3", Vote.PREPARED)));
         }
 
         @Test
         void failedRoundAbortsWithTheRoundsReason() {
-            CommitPlan commitment = asked(branch("1", null));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
 
-            assertThat(commitment.voted(failed(AbortReason.PARTICIPANT_UNREACHABLE)))
+            assertThat(plan.onVotes(failed(AbortReason.PARTICIPANT_UNREACHABLE)))
                     .isEqualTo(abort(AbortReason.PARTICIPANT_UNREACHABLE));
         }
 
         @Test
         void conflictingAbortIsRetriedOnceWithTheCallersList() {
-            CommitPlan commitment = asked(branch("1", null));
-            commitment.voted(failed(AbortReason.VOTE_REFUSED));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
+            plan.onVotes(failed(AbortReason.VOTE_REFUSED));
 
-            assertThat(commitment.applied(CONFLICT)).isEqualTo(abort(AbortReason.VOTE_REFUSED));
-            assertThat(commitment.applied(CONFLICT)).isEqualTo(new Step.Answer(CONFLICT));
+            assertThat(plan.onApplied(CONFLICT)).isEqualTo(abort(AbortReason.VOTE_REFUSED));
+            assertThat(plan.onApplied(CONFLICT)).isEqualTo(new Step.Respond(CONFLICT));
         }
     }
 
@@ -148,45 +148,45 @@ class CommitPlanTest {
 
         @Test
         void looksUpAPossiblyExistingDecision() {
-            CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
-            commitment.start();
+            CommitPlan plan = plan(branch("1", Vote.PREPARED));
+            plan.start();
 
-            assertThat(commitment.refusedForSpace(full)).isEqualTo(new Step.Read());
-            assertThat(commitment.read(state(new Command.DecideCommit(ID, List.of(branch("1", Vote.PREPARED)))), NOW))
-                    .isInstanceOf(Step.Answer.class);
+            assertThat(plan.onInsufficientSpace(full)).isEqualTo(new Step.Read());
+            assertThat(plan.onRead(state(new Command.DecideCommit(ID, List.of(branch("1", Vote.PREPARED)))), NOW))
+                    .isInstanceOf(Step.Respond.class);
         }
 
         @Test
         void rejectsTheCommitIfNoDecisionExists() {
-            CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
-            commitment.start();
-            commitment.refusedForSpace(full);
+            CommitPlan plan = plan(branch("1", Vote.PREPARED));
+            plan.start();
+            plan.onInsufficientSpace(full);
 
-            assertThatThrownBy(() -> commitment.read(CoordinatorState.empty(), NOW))
+            assertThatThrownBy(() -> plan.onRead(CoordinatorState.empty(), NOW))
                     .isSameAs(full);
         }
 
         @Test
         void skipsTheLookupAfterADryRun() {
-            CommitPlan commitment = commitment();
-            commitment.start();
-            commitment.read(state(begin(Duration.ofMinutes(1)), enlist(branch("1", Vote.PREPARED))), NOW);
+            CommitPlan plan = plan();
+            plan.start();
+            plan.onRead(state(begin(Duration.ofMinutes(1)), enlist(branch("1", Vote.PREPARED))), NOW);
 
-            assertThatThrownBy(() -> commitment.refusedForSpace(full)).isSameAs(full);
+            assertThatThrownBy(() -> plan.onInsufficientSpace(full)).isSameAs(full);
         }
 
         @Test
         void anAbortIsNotLookedUp() {
-            CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
-            commitment.start();
-            commitment.applied(silent("2"));
-            commitment.voted(failed(AbortReason.PREPARE_TIMEOUT));
+            CommitPlan plan = plan(branch("1", Vote.PREPARED));
+            plan.start();
+            plan.onApplied(silent("2"));
+            plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT));
 
-            assertThatThrownBy(() -> commitment.refusedForSpace(full)).isSameAs(full);
+            assertThatThrownBy(() -> plan.onInsufficientSpace(full)).isSameAs(full);
 
-            commitment.applied(CONFLICT);
+            plan.onApplied(CONFLICT);
 
-            assertThatThrownBy(() -> commitment.refusedForSpace(full)).isSameAs(full);
+            assertThatThrownBy(() -> plan.onInsufficientSpace(full)).isSameAs(full);
         }
 
         private Reply silent(String name) {
@@ -198,44 +198,44 @@ class CommitPlanTest {
     }
 
     @Nested
-    class Within {
+    class VotingTimeout {
 
         @Test
         void callersTimeoutCountsFromTheStartOfTheCommit() {
-            CommitPlan commitment = asked(branch("1", null));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
 
-            assertThat(commitment.within(CoordinatorState.empty(), NOW, NANOS + 1_000_000_000))
+            assertThat(plan.votingTimeout(CoordinatorState.empty(), NOW, NANOS + 1_000_000_000))
                     .isEqualTo(Duration.ofSeconds(4));
-            assertThat(commitment.within(CoordinatorState.empty(), NOW, NANOS + VOTING.toNanos() + 1))
+            assertThat(plan.votingTimeout(CoordinatorState.empty(), NOW, NANOS + VOTING.toNanos() + 1))
                     .isZero();
         }
 
         @Test
         void earlierDeadlineIsTheTimeoutAndTheAbortReason() {
-            CommitPlan commitment = asked(branch("1", null));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
 
-            assertThat(commitment.within(state(begin(VOTING.minusMillis(1))), NOW, NANOS))
+            assertThat(plan.votingTimeout(state(begin(VOTING.minusMillis(1))), NOW, NANOS))
                     .isEqualTo(VOTING.minusMillis(1));
-            assertThat(commitment.voted(failed(AbortReason.PREPARE_TIMEOUT)))
+            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT)))
                     .isEqualTo(abort(AbortReason.DEADLINE_PASSED));
         }
 
         @Test
         void deadlineEqualToTheTimeoutIsNotTheAbortReason() {
-            CommitPlan commitment = asked(branch("1", null));
+            CommitPlan plan = planAwaitingVotes(branch("1", null));
 
-            assertThat(commitment.within(state(begin(VOTING)), NOW, NANOS)).isEqualTo(VOTING);
-            assertThat(commitment.voted(failed(AbortReason.PREPARE_TIMEOUT)))
+            assertThat(plan.votingTimeout(state(begin(VOTING)), NOW, NANOS)).isEqualTo(VOTING);
+            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT)))
                     .isEqualTo(abort(AbortReason.PREPARE_TIMEOUT));
         }
     }
 
     /** Returns a plan whose next step is to request the votes of its branches. */
-    private static CommitPlan asked(BranchSpec... branches) {
-        CommitPlan commitment = commitment(branches);
-        commitment.start();
-        assertThat(commitment.read(CoordinatorState.empty(), NOW)).isInstanceOf(Step.Ask.class);
-        return commitment;
+    private static CommitPlan planAwaitingVotes(BranchSpec... branches) {
+        CommitPlan plan = plan(branches);
+        plan.start();
+        assertThat(plan.onRead(CoordinatorState.empty(), NOW)).isInstanceOf(Step.RequestVotes.class);
+        return plan;
     }
 
     private static RoundResult unanimous(String... branches) {

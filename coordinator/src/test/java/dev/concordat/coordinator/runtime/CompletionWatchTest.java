@@ -49,19 +49,19 @@ class CompletionWatchTest {
 
     @Test
     void completionEndsTheWait() {
-        AtomicReference<Decided> answer = new AtomicReference<>();
-        Thread waiting = Thread.ofVirtual().start(() -> answer.set(fixture.completions.await(committing, LONG)));
+        AtomicReference<Decided> response = new AtomicReference<>();
+        Thread waiting = Thread.ofVirtual().start(() -> response.set(fixture.completions.await(committing, LONG)));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
 
         complete();
 
-        await().until(() -> answer.get() instanceof Committed);
+        await().until(() -> response.get() instanceof Committed);
     }
 
     @Test
     void callersOnOtherNodesCountAsWaiting() {
-        assertThat(new CompletionWatch(CoordinatorState::empty).isAwaited()).isFalse();
-        assertThat(new CompletionWatch(CoordinatorState::empty, () -> true).isAwaited())
+        assertThat(new CompletionWatch(CoordinatorState::empty).hasWaiters()).isFalse();
+        assertThat(new CompletionWatch(CoordinatorState::empty, () -> true).hasWaiters())
                 .isTrue();
     }
 
@@ -69,9 +69,9 @@ class CompletionWatchTest {
     void timeoutReturnsTheCurrentState() {
         fixture.access.apply(new Command.ReportHazard(id, new BranchId("1"), "why"));
 
-        Decided answer = fixture.completions.await(committing, Duration.ofMillis(10));
+        Decided response = fixture.completions.await(committing, Duration.ofMillis(10));
 
-        assertThat(answer).isEqualTo(fixture.log.applied().table().find(id)).isNotEqualTo(committing);
+        assertThat(response).isEqualTo(fixture.log.applied().table().find(id)).isNotEqualTo(committing);
     }
 
     @Test

@@ -31,7 +31,7 @@ class CoordinatorTest {
     private final RuntimeFixture fixture = new RuntimeFixture();
 
     @Nested
-    class WithAsManyUnderWayAsItTakes {
+    class AtInFlightLimit {
 
         private final NodeVitals vitals = new NodeVitals();
         private final Coordinator coordinator = new Coordinator(
@@ -40,12 +40,12 @@ class CoordinatorTest {
                 fixture.voting,
                 fixture.completions,
                 fixture.clock,
-                new Admission(2, vitals, new AdmissionLimiter()));
+                new TransactionAdmission(2, vitals, new AdmissionLimiter()));
         private final TransactionId first = begun();
         private final TransactionId second = begun();
 
         private TransactionId begun() {
-            return coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY) instanceof Reply.Accepted accepted
+            return coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED) instanceof Reply.Accepted accepted
                     ? accepted.transaction().id()
                     : fixture.id();
         }
@@ -56,11 +56,11 @@ class CoordinatorTest {
             CommitOrder order =
                     new CommitOrder(other, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
+            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> coordinator.commit(order, Requester.NOBODY))
+            assertThatThrownBy(() -> coordinator.commit(order, Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> coordinator.abort(other, null, List.of(), Requester.NOBODY))
+            assertThatThrownBy(() -> coordinator.abort(other, null, List.of(), Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
         }
 
@@ -69,62 +69,62 @@ class CoordinatorTest {
             CommitOrder order =
                     new CommitOrder(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThat(decided(coordinator.commit(order, Requester.NOBODY)).decision())
+            assertThat(decided(coordinator.commit(order, Requester.UNIDENTIFIED)).decision())
                     .isEqualTo(Decision.COMMIT);
-            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.NOBODY))
+            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.UNIDENTIFIED))
                             .decision())
                     .isEqualTo(Decision.ABORT);
         }
 
         @Test
         void lowMemoryRejectsBeginButDecidesKnownTransactions() {
-            vitals.heap(new NodeVitals.Heap(1, 2, true));
-            coordinator.abort(first, null, List.of(), Requester.NOBODY);
+            vitals.setHeap(new NodeVitals.Heap(1, 2, true));
+            coordinator.abort(first, null, List.of(), Requester.UNIDENTIFIED);
 
-            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
-                    .isInstanceOf(NoRoomException.class)
+            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED))
+                    .isInstanceOf(InsufficientSpaceException.class)
                     .hasMessageContaining("-Xmx");
-            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.NOBODY))
+            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.UNIDENTIFIED))
                             .decision())
                     .isEqualTo(Decision.ABORT);
         }
 
         @Test
         void lowMemoryAcceptsUnknownAbortsUntilHalfTheReserveIsUsed() {
-            coordinator.abort(first, null, List.of(), Requester.NOBODY);
-            vitals.heap(new NodeVitals.Heap(50, 100, true));
+            coordinator.abort(first, null, List.of(), Requester.UNIDENTIFIED);
+            vitals.setHeap(new NodeVitals.Heap(50, 100, true));
 
-            assertThat(decided(coordinator.abort(fixture.id(), null, List.of(), Requester.NOBODY))
+            assertThat(decided(coordinator.abort(fixture.id(), null, List.of(), Requester.UNIDENTIFIED))
                             .decision())
                     .isEqualTo(Decision.ABORT);
 
-            vitals.heap(new NodeVitals.Heap(49, 100, true));
-            assertThatThrownBy(() -> coordinator.abort(fixture.id(), null, List.of(), Requester.NOBODY))
-                    .isInstanceOf(NoRoomException.class);
+            vitals.setHeap(new NodeVitals.Heap(49, 100, true));
+            assertThatThrownBy(() -> coordinator.abort(fixture.id(), null, List.of(), Requester.UNIDENTIFIED))
+                    .isInstanceOf(InsufficientSpaceException.class);
         }
 
         @Test
         void finishedTransactionFreesCapacity() {
-            coordinator.abort(first, null, List.of(), Requester.NOBODY);
+            coordinator.abort(first, null, List.of(), Requester.UNIDENTIFIED);
 
-            assertThat(coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
+            assertThat(coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED))
                     .isInstanceOf(Reply.Accepted.class);
         }
     }
 
     @Nested
-    class AskedForATransaction {
+    class FindingATransaction {
 
         private static final Duration LIFETIME = Policy.DEFAULT.maxLifetime();
-        private final TransactionId unknown = fixture.idMadeAt(NOW);
+        private final TransactionId unknown = fixture.idCreatedAt(NOW);
 
         @Test
         void unknownTransactionIsForgottenOnlyPastTheMaximumLifetime() {
             long oldest = NOW.plus(LIFETIME).toEpochMilli();
 
-            assertThat(rejection(Coordinator.found(CoordinatorState.empty(), unknown, oldest)))
+            assertThat(rejection(Coordinator.lookup(CoordinatorState.empty(), unknown, oldest)))
                     .isEqualTo(new Rejection.TransactionUnknown(unknown));
-            assertThat(rejection(Coordinator.found(CoordinatorState.empty(), unknown, oldest + 1)))
+            assertThat(rejection(Coordinator.lookup(CoordinatorState.empty(), unknown, oldest + 1)))
                     .isEqualTo(new Rejection.OutcomeForgotten(unknown));
         }
 
@@ -145,7 +145,7 @@ class CoordinatorTest {
         fixture.commit(id, branch("1", Vote.PREPARED));
 
         assertThat(fixture.commit(id, branch("1", Vote.PREPARED)))
-                .isInstanceOfSatisfying(Reply.Accepted.class, again -> assertThat(again.changed())
+                .isInstanceOfSatisfying(Reply.Accepted.class, repeated -> assertThat(repeated.changed())
                         .isFalse());
     }
 
@@ -153,16 +153,16 @@ class CoordinatorTest {
     @Timeout(60)
     void commitWaitsForItsBranchesUpToTheRequestedTimeout() {
         TransactionId id = fixture.id();
-        AtomicReference<Reply> answer = new AtomicReference<>();
+        AtomicReference<Reply> response = new AtomicReference<>();
         CommitOrder order =
                 new CommitOrder(id, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ofMinutes(5));
         Thread waiting =
-                Thread.ofVirtual().start(() -> answer.set(fixture.coordinator.commit(order, Requester.NOBODY)));
+                Thread.ofVirtual().start(() -> response.set(fixture.coordinator.commit(order, Requester.UNIDENTIFIED)));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
 
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
-        await().until(() -> answer.get() != null);
-        assertThat(decided(answer.get())).isInstanceOf(Committed.class);
+        await().until(() -> response.get() != null);
+        assertThat(decided(response.get())).isInstanceOf(Committed.class);
     }
 }

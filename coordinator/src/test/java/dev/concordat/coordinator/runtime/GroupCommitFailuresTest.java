@@ -46,7 +46,7 @@ class GroupCommitFailuresTest {
         assertThatThrownBy(() -> new GroupCommit(log, Runnable::run, () -> false)
                         .submit(COMMAND)
                         .join())
-                .hasCauseInstanceOf(NoRoomException.class);
+                .hasCauseInstanceOf(InsufficientSpaceException.class);
         assertThat(log.appends).hasValue(1);
     }
 
@@ -54,9 +54,9 @@ class GroupCommitFailuresTest {
     @Test
     void unresponsiveLogYieldsAnIndeterminateOutcome() {
         EndingLog log = new EndingLog(new CompletableFuture<>());
-        GroupCommit impatient = new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
+        GroupCommit withShortTimeout = new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
 
-        assertThatThrownBy(() -> impatient.submit(COMMAND).join())
+        assertThatThrownBy(() -> withShortTimeout.submit(COMMAND).join())
                 .hasCauseInstanceOf(IndeterminateException.class)
                 .hasMessageContaining("did not respond");
         assertThat(log.appends).hasValue(1);
@@ -78,7 +78,7 @@ class GroupCommitFailuresTest {
         Class<? extends RuntimeException> expected =
                 switch (reason) {
                     case OVERLOADED -> OverloadedException.class;
-                    case NO_SPACE -> NoRoomException.class;
+                    case NO_SPACE -> InsufficientSpaceException.class;
                     case NO_LEADER, NOT_READY, TOO_LARGE, UNAVAILABLE -> UnavailableException.class;
                 };
 

@@ -40,25 +40,25 @@ class GroupCommitTest {
     @Test
     void repeatedLogErrorsReleaseCallersAndTheirCapacity() {
         log.broken = new OutOfMemoryError("a test's");
-        List<CompletableFuture<Reply>> failed = submit(3 * GroupCommit.MAX_ENTRIES_UNDER_WAY);
-        assertThat(failed).allSatisfy(answer -> assertThat(answer).isCompletedExceptionally());
+        List<CompletableFuture<Reply>> failed = submit(3 * GroupCommit.MAX_ENTRIES_IN_FLIGHT);
+        assertThat(failed).allSatisfy(response -> assertThat(response).isCompletedExceptionally());
 
         log.broken = null;
-        List<CompletableFuture<Reply>> answers = submit(1);
+        List<CompletableFuture<Reply>> responses = submit(1);
         log.finishAll();
 
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompletedWithValue(new Reply.Noted()));
+        assertThat(responses).allSatisfy(response -> assertThat(response).isCompletedWithValue(new Reply.NoResult()));
     }
 
     @Test
     void commandsSubmittedDuringAnAppendShareAnEntry() {
-        List<CompletableFuture<Reply>> answers = submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + 100);
+        List<CompletableFuture<Reply>> responses = submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT + 100);
 
         log.finishFirst();
 
         assertThat(log.groupSizes()).endsWith(1, 100);
         log.finishAll();
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
+        assertThat(responses).allSatisfy(response -> assertThat(response).isCompleted());
     }
 
     /** For example, a request with several commits, or a callback that finished several branches. */
@@ -87,10 +87,10 @@ class GroupCommitTest {
 
         var one = gathering.submit(new Command.AdvanceTime());
         var other = gathering.submit(new Command.AdvanceTime());
-        gathering.hurry();
+        gathering.flushIfOnlyCaller();
         assertThat(log.groupSizes()).isEmpty();
         alone.set(true);
-        gathering.hurry();
+        gathering.flushIfOnlyCaller();
         assertThat(log.groupSizes())
                 .as("all that was submitted before anybody waits")
                 .containsExactly(2);
@@ -104,14 +104,14 @@ class GroupCommitTest {
     @Test
     void unawaitedCommandJoinsTheNextEntry() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
-        var first = patient.submitWithOthers(new Command.AdvanceTime());
-        var second = patient.submitWithOthers(new Command.AdvanceTime());
+        var first = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var second = withLongTimeout.submitBatched(new Command.AdvanceTime());
         assertThat(log.groupSizes()).isEmpty();
         assertThat(later).hasSize(1);
 
-        var hurried = patient.submit(new Command.AdvanceTime());
+        var hurried = withLongTimeout.submit(new Command.AdvanceTime());
         assertThat(log.groupSizes()).containsExactly(3);
         log.finishAll();
         assertThat(List.of(first, second, hurried)).allMatch(CompletableFuture::isDone);
@@ -120,14 +120,14 @@ class GroupCommitTest {
     @Test
     void unawaitedCommandGetsItsOwnEntryAfterADelay() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
-        var alone = patient.submitWithOthers(new Command.AdvanceTime());
+        var alone = withLongTimeout.submitBatched(new Command.AdvanceTime());
         later.removeFirst().run();
         log.finishAll();
         assertThat(alone).isDone();
 
-        var next = patient.submitWithOthers(new Command.AdvanceTime());
+        var next = withLongTimeout.submitBatched(new Command.AdvanceTime());
         later.removeFirst().run();
         log.finishAll();
         assertThat(next).isDone();
@@ -141,9 +141,9 @@ class GroupCommitTest {
     @Test
     void completionOfAnotherEntryDoesNotFlushUnawaitedCommands() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
-        var commit = patient.submit(new Command.AdvanceTime());
-        var acknowledgement = patient.submitWithOthers(new Command.AdvanceTime());
+        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        var commit = withLongTimeout.submit(new Command.AdvanceTime());
+        var acknowledgement = withLongTimeout.submitBatched(new Command.AdvanceTime());
 
         log.finishAll();
 
@@ -157,11 +157,11 @@ class GroupCommitTest {
     @Test
     void overdueCommandIsAppendedOnceTheLogIsIdle() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
-        for (int i = 0; i < GroupCommit.MAX_ENTRIES_UNDER_WAY; i++) {
-            var unused = patient.submit(new Command.AdvanceTime());
+        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        for (int i = 0; i < GroupCommit.MAX_ENTRIES_IN_FLIGHT; i++) {
+            var unused = withLongTimeout.submit(new Command.AdvanceTime());
         }
-        var acknowledgement = patient.submitWithOthers(new Command.AdvanceTime());
+        var acknowledgement = withLongTimeout.submitBatched(new Command.AdvanceTime());
         later.removeFirst().run();
 
         log.finishAll();
@@ -171,13 +171,13 @@ class GroupCommitTest {
 
     @Test
     void fullGroupIsAppendedWithoutDelay() {
-        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
 
-        for (int i = 0; i < GroupCommit.MAX_GROUP; i++) {
-            var unused = patient.submitWithOthers(new Command.AdvanceTime());
+        for (int i = 0; i < GroupCommit.MAX_BATCH_SIZE; i++) {
+            var unused = withLongTimeout.submitBatched(new Command.AdvanceTime());
         }
 
-        assertThat(log.groupSizes()).containsExactly(GroupCommit.MAX_GROUP);
+        assertThat(log.groupSizes()).containsExactly(GroupCommit.MAX_BATCH_SIZE);
     }
 
     @Test
@@ -197,7 +197,7 @@ class GroupCommitTest {
     @Test
     void aGroupThatDoesNotFitOneEntryIsHalved() {
         log.largest = 30;
-        List<CompletableFuture<Reply>> answers = submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + 100);
+        List<CompletableFuture<Reply>> responses = submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT + 100);
 
         log.finishAll();
 
@@ -205,14 +205,14 @@ class GroupCommitTest {
                         .filter(size -> size <= 30)
                         .mapToInt(Integer::intValue)
                         .sum())
-                .isEqualTo(GroupCommit.MAX_ENTRIES_UNDER_WAY + 100);
-        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
+                .isEqualTo(GroupCommit.MAX_ENTRIES_IN_FLIGHT + 100);
+        assertThat(responses).allSatisfy(response -> assertThat(response).isCompleted());
     }
 
     @Test
     void finishingCommandIsNotRejectedWithNewWorkInItsEntry() {
         log.fullDisk = true;
-        submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
+        submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT);
         CompletableFuture<Reply> finishing = commits.submit(new Command.AdvanceTime());
         CompletableFuture<Reply> beginning =
                 commits.submit(new Command.Begin(Samples.id(1), null, Duration.ofSeconds(9)));
@@ -220,13 +220,13 @@ class GroupCommitTest {
         log.finishAll();
 
         assertThat(finishing).isCompleted();
-        assertThatThrownBy(beginning::join).hasCauseInstanceOf(NoRoomException.class);
+        assertThatThrownBy(beginning::join).hasCauseInstanceOf(InsufficientSpaceException.class);
     }
 
     @Test
     void lowMemoryRejectsNewWorkButNotABegunCommitInTheSameEntry() {
-        log.shortMemory = true;
-        submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
+        log.lowMemory = true;
+        submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT);
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
         CompletableFuture<Reply> whole = commits.submit(new Command.DecideCommit(Samples.id(2), List.of()));
         CompletableFuture<Reply> beginning =
@@ -234,15 +234,15 @@ class GroupCommitTest {
 
         log.finishAll();
 
-        assertThat(ending).isCompletedWithValue(new Reply.Noted());
-        assertThatThrownBy(whole::join).hasCauseInstanceOf(NoRoomException.class);
-        assertThatThrownBy(beginning::join).hasCauseInstanceOf(NoRoomException.class);
+        assertThat(ending).isCompletedWithValue(new Reply.NoResult());
+        assertThatThrownBy(whole::join).hasCauseInstanceOf(InsufficientSpaceException.class);
+        assertThatThrownBy(beginning::join).hasCauseInstanceOf(InsufficientSpaceException.class);
     }
 
     @Test
     void fullDiskRejectsABegunCommitAfterOneRetryButNotFinishingWork() {
         log.fullDisk = true;
-        submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
+        submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT);
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
         CompletableFuture<Reply> beginning =
                 commits.submit(new Command.Begin(Samples.id(3), null, Duration.ofSeconds(9)));
@@ -251,16 +251,16 @@ class GroupCommitTest {
         log.finishAll();
 
         assertThat(log.groupSizes()).endsWith(3, 2, 1);
-        assertThat(finishing).isCompletedWithValue(new Reply.Noted());
-        assertThatThrownBy(ending::join).hasCauseInstanceOf(NoRoomException.class);
-        assertThatThrownBy(beginning::join).hasCauseInstanceOf(NoRoomException.class);
+        assertThat(finishing).isCompletedWithValue(new Reply.NoResult());
+        assertThatThrownBy(ending::join).hasCauseInstanceOf(InsufficientSpaceException.class);
+        assertThatThrownBy(beginning::join).hasCauseInstanceOf(InsufficientSpaceException.class);
     }
 
     @Test
     void logExceptionLeavesNoCallerWaiting() {
         log.broken = new IllegalStateException("broken");
-        List<CompletableFuture<Reply>> answers = submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + 1);
-        assertThat(answers).allSatisfy(answer -> assertThatThrownBy(answer::join)
+        List<CompletableFuture<Reply>> responses = submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT + 1);
+        assertThat(responses).allSatisfy(response -> assertThatThrownBy(response::join)
                 .hasCauseInstanceOf(IndeterminateException.class));
 
         log.broken = null;
@@ -272,18 +272,18 @@ class GroupCommitTest {
 
     @Test
     void rejectsCallersBeyondTheLimit() {
-        submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + GroupCommit.MAX_WAITING);
+        submit(GroupCommit.MAX_ENTRIES_IN_FLIGHT + GroupCommit.MAX_QUEUED);
 
         assertThatThrownBy(() -> commits.submit(new Command.AdvanceTime()).join())
                 .hasCauseInstanceOf(OverloadedException.class);
     }
 
     private List<CompletableFuture<Reply>> submit(int count) {
-        List<CompletableFuture<Reply>> answers = new ArrayList<>();
+        List<CompletableFuture<Reply>> responses = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            answers.add(commits.submit(new Command.AdvanceTime()));
+            responses.add(commits.submit(new Command.AdvanceTime()));
         }
-        return answers;
+        return responses;
     }
 
     /** A log that blocks every append until the test releases it. */
@@ -304,7 +304,7 @@ class GroupCommitTest {
         private final List<Integer> sizes = new ArrayList<>();
         private int largest = Integer.MAX_VALUE;
         private boolean fullDisk;
-        private boolean shortMemory;
+        private boolean lowMemory;
         private @Nullable Throwable broken;
 
         SlowLog() {
@@ -314,8 +314,8 @@ class GroupCommitTest {
             state = replica.applied().state();
         }
 
-        private boolean hasNoRoomFor(Command command) {
-            return fullDisk ? NewWork.isIn(command) : shortMemory && NewWork.takesMemory(command, state);
+        private boolean lacksSpaceFor(Command command) {
+            return fullDisk ? NewWork.startsWork(command) : lowMemory && NewWork.takesMemory(command, state);
         }
 
         List<Integer> groupSizes() {
@@ -328,11 +328,11 @@ class GroupCommitTest {
                 first.replies()
                         .completeExceptionally(
                                 new LogRefusedException(LogRefusedException.Reason.TOO_LARGE, "too large"));
-            } else if (first.commands().stream().anyMatch(this::hasNoRoomFor)) {
+            } else if (first.commands().stream().anyMatch(this::lacksSpaceFor)) {
                 first.replies()
                         .completeExceptionally(new LogRefusedException(LogRefusedException.Reason.NO_SPACE, "full"));
             } else {
-                first.replies().complete(Collections.nCopies(first.size(), new Reply.Noted()));
+                first.replies().complete(Collections.nCopies(first.size(), new Reply.NoResult()));
             }
         }
 

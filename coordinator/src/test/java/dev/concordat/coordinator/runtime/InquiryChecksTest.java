@@ -21,9 +21,9 @@ class InquiryChecksTest {
     void logTimeMustCatchUpOnlyPastTheMaximumLifetime() {
         CoordinatorState stoodStill = CoordinatorState.empty();
 
-        assertThat(InquiryChecks.needsRecentTime(stoodStill, List.of(inquiry), OLDEST))
+        assertThat(InquiryChecks.needsTimeAdvance(stoodStill, List.of(inquiry), OLDEST))
                 .isFalse();
-        assertThat(InquiryChecks.needsRecentTime(stoodStill, List.of(inquiry), OLDEST + 1))
+        assertThat(InquiryChecks.needsTimeAdvance(stoodStill, List.of(inquiry), OLDEST + 1))
                 .isTrue();
     }
 }

@@ -20,13 +20,13 @@ class InquiryFlowTest {
 
     @Test
     void anUnknownTransactionIsPendingAndCostsNoEntry() {
-        assertThat(ask(id, "1", false)).isEqualTo(Outcome.PENDING);
+        assertThat(inquire(id, "1", false)).isEqualTo(Outcome.PENDING);
         assertThat(fixture.log.entries()).isZero();
     }
 
     @Test
     void expiredInquiryAbortsAnUnknownTransactionPermanently() {
-        assertThat(ask(id, "1", true)).isEqualTo(Outcome.ABORT);
+        assertThat(inquire(id, "1", true)).isEqualTo(Outcome.ABORT);
 
         assertThat(decided(fixture.commit(id, branch("1", Vote.PREPARED))).decision())
                 .isEqualTo(Decision.ABORT);
@@ -34,18 +34,18 @@ class InquiryFlowTest {
 
     @Test
     void anExpiredInquiryDoesNotAbortAnActiveTransaction() {
-        fixture.coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY);
+        fixture.coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED);
         TransactionId active = fixture.log.applied().table().byId().firstKey();
 
-        assertThat(ask(active, "1", true)).isEqualTo(Outcome.PENDING);
+        assertThat(inquire(active, "1", true)).isEqualTo(Outcome.PENDING);
     }
 
     @Test
     void committedTransactionReturnsCommitForItsBranchesAndAbortForOthers() {
         fixture.commit(id, branch("1", Vote.PREPARED));
 
-        assertThat(ask(id, "1", false)).isEqualTo(Outcome.COMMIT);
-        assertThat(ask(id, "2", false)).isEqualTo(Outcome.ABORT);
+        assertThat(inquire(id, "1", false)).isEqualTo(Outcome.COMMIT);
+        assertThat(inquire(id, "2", false)).isEqualTo(Outcome.ABORT);
     }
 
     @Test
@@ -53,10 +53,10 @@ class InquiryFlowTest {
         TransactionId old = fixture.id();
         fixture.advance(Duration.ofHours(2));
 
-        assertThat(ask(old, "1", false)).isEqualTo(Outcome.ABORT);
+        assertThat(inquire(old, "1", false)).isEqualTo(Outcome.ABORT);
     }
 
-    private Outcome ask(TransactionId transaction, String branch, boolean expired) {
+    private Outcome inquire(TransactionId transaction, String branch, boolean expired) {
         return fixture.coordinator
                 .outcomes(List.of(new BranchInquiry(transaction, new BranchId(branch), expired, null)))
                 .getFirst();

@@ -43,8 +43,8 @@ class InquiryPlanTest {
         return new Command.InquireExpired(id, BRANCH);
     }
 
-    private static Optional<Reply> told(Outcome outcome) {
-        return Optional.of(new Reply.Answered(outcome));
+    private static Optional<Reply> responseOf(Outcome outcome) {
+        return Optional.of(new Reply.InquiryOutcome(outcome));
     }
 
     private static long afterTheLifetime() {
@@ -53,74 +53,74 @@ class InquiryPlanTest {
 
     @Test
     void returnsKnownOutcomesFromTheState() {
-        InquiryPlan answer = new InquiryPlan(List.of(inquiry(ABORTED, true), inquiry(UNKNOWN, false)));
+        InquiryPlan response = new InquiryPlan(List.of(inquiry(ABORTED, true), inquiry(UNKNOWN, false)));
 
-        assertThat(answer.start()).isEqualTo(new Step.Read());
-        assertThat(answer.read(STATE, NOW)).isEqualTo(new Step.Answer(List.of(Outcome.ABORT, Outcome.PENDING)));
+        assertThat(response.start()).isEqualTo(new Step.Read());
+        assertThat(response.onRead(STATE, NOW)).isEqualTo(new Step.Respond(List.of(Outcome.ABORT, Outcome.PENDING)));
     }
 
     @Test
     void expiredUnknownTransactionIsDecidedByAnEntry() {
-        InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, true)));
-        answer.start();
+        InquiryPlan response = new InquiryPlan(List.of(inquiry(UNKNOWN, true)));
+        response.start();
 
-        assertThat(answer.read(STATE, NOW)).isEqualTo(new Step.Propose(List.of(entry(UNKNOWN))));
-        assertThat(answer.proposed(List.of(told(Outcome.ABORT)))).isEqualTo(new Step.Answer(List.of(Outcome.ABORT)));
+        assertThat(response.onRead(STATE, NOW)).isEqualTo(new Step.Propose(List.of(entry(UNKNOWN))));
+        assertThat(response.onReplies(List.of(responseOf(Outcome.ABORT)))).isEqualTo(new Step.Respond(List.of(Outcome.ABORT)));
     }
 
     @Test
     void outcomesKeepTheOrderOfTheInquiries() {
         TransactionId other = TransactionId.of(NOW + 2, new byte[10]);
-        InquiryPlan answer =
+        InquiryPlan response =
                 new InquiryPlan(List.of(inquiry(UNKNOWN, true), inquiry(ABORTED, true), inquiry(other, true)));
-        answer.start();
+        response.start();
 
-        assertThat(answer.read(STATE, NOW)).isEqualTo(new Step.Propose(List.of(entry(UNKNOWN), entry(other))));
-        assertThat(answer.proposed(List.of(told(Outcome.COMMIT), told(Outcome.PENDING))))
-                .isEqualTo(new Step.Answer(List.of(Outcome.COMMIT, Outcome.ABORT, Outcome.PENDING)));
+        assertThat(response.onRead(STATE, NOW)).isEqualTo(new Step.Propose(List.of(entry(UNKNOWN), entry(other))));
+        assertThat(response.onReplies(List.of(responseOf(Outcome.COMMIT), responseOf(Outcome.PENDING))))
+                .isEqualTo(new Step.Respond(List.of(Outcome.COMMIT, Outcome.ABORT, Outcome.PENDING)));
     }
 
     @Test
     void failedOrRejectedProposalReturnsPending() {
-        InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, true), inquiry(UNKNOWN, true)));
-        answer.start();
-        answer.read(STATE, NOW);
+        InquiryPlan response = new InquiryPlan(List.of(inquiry(UNKNOWN, true), inquiry(UNKNOWN, true)));
+        response.start();
+        response.onRead(STATE, NOW);
 
-        assertThat(answer.proposed(List.of(
+        assertThat(response.onReplies(List.of(
                         Optional.empty(), Optional.of(new Reply.Rejected(new Rejection.TransactionUnknown(UNKNOWN))))))
-                .isEqualTo(new Step.Answer(List.of(Outcome.PENDING, Outcome.PENDING)));
+                .isEqualTo(new Step.Respond(List.of(Outcome.PENDING, Outcome.PENDING)));
     }
 
     @Test
     void commitFromAnEntryIsPendingForAnInquiryThatNamesAParticipant() {
         BranchInquiry named = new BranchInquiry(UNKNOWN, BRANCH, true, new ParticipantName("ledger"));
-        InquiryPlan answer = new InquiryPlan(List.of(named, inquiry(UNKNOWN, true), named));
-        answer.start();
-        answer.read(STATE, NOW);
+        InquiryPlan response = new InquiryPlan(List.of(named, inquiry(UNKNOWN, true), named));
+        response.start();
+        response.onRead(STATE, NOW);
 
-        assertThat(answer.proposed(List.of(told(Outcome.COMMIT), told(Outcome.COMMIT), told(Outcome.ABORT))))
-                .isEqualTo(new Step.Answer(List.of(Outcome.PENDING, Outcome.COMMIT, Outcome.ABORT)));
+        assertThat(response.onReplies(List.of(responseOf(Outcome.COMMIT), responseOf(Outcome.COMMIT), responseOf(Outcome.ABORT))))
+                .isEqualTo(new Step.Respond(List.of(Outcome.PENDING, Outcome.COMMIT, Outcome.ABORT)));
     }
 
     @Test
     void advancesStaleLogTimeBeforeCheckingAge() {
-        InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
-        answer.start();
+        InquiryPlan response = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
+        response.start();
 
-        assertThat(answer.read(STATE, afterTheLifetime())).isEqualTo(new Step.Apply(new Command.AdvanceTime()));
-        assertThat(answer.applied()).isEqualTo(new Step.Read());
+        assertThat(response.onRead(STATE, afterTheLifetime())).isEqualTo(new Step.Apply(new Command.AdvanceTime()));
+        assertThat(response.onApplied()).isEqualTo(new Step.Read());
         CoordinatorState later = Protocol.apply(STATE, new Command.AdvanceTime(), new LogTime(afterTheLifetime()))
                 .state();
-        assertThat(answer.read(later, afterTheLifetime())).isEqualTo(new Step.Answer(List.of(Outcome.ABORT)));
+        assertThat(response.onRead(later, afterTheLifetime())).isEqualTo(new Step.Respond(List.of(Outcome.ABORT)));
     }
 
     @Test
     void advancesLogTimeOnlyOnceEvenIfTheLeadersClockIsBehind() {
-        InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
-        answer.start();
-        answer.read(STATE, afterTheLifetime());
-        answer.applied();
+        InquiryPlan response = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
+        response.start();
+        response.onRead(STATE, afterTheLifetime());
+        response.onApplied();
 
-        assertThat(answer.read(STATE, afterTheLifetime())).isEqualTo(new Step.Answer(List.of(Outcome.PENDING)));
+        assertThat(response.onRead(STATE, afterTheLifetime())).isEqualTo(new Step.Respond(List.of(Outcome.PENDING)));
     }
 }

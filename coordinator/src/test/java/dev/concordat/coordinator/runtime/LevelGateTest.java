@@ -32,11 +32,11 @@ class LevelGateTest {
                 .hasMessageContaining("needs feature level 2, and the cluster is at level 1")
                 .hasMessageContaining("node n2 (build 0.1.0, up to level 1)")
                 .hasMessageNotContaining("node n1");
-        assertThatThrownBy(() -> fixture.coordinator.enlist(id, HELD, Requester.NOBODY))
+        assertThatThrownBy(() -> fixture.coordinator.enlist(id, HELD, Requester.UNIDENTIFIED))
                 .isInstanceOf(LevelTooLowException.class);
-        assertThatThrownBy(() -> fixture.coordinator.abort(id, null, List.of(HELD), Requester.NOBODY))
+        assertThatThrownBy(() -> fixture.coordinator.abort(id, null, List.of(HELD), Requester.UNIDENTIFIED))
                 .isInstanceOf(LevelTooLowException.class);
-        assertThat(fixture.voting.asked).isEmpty();
+        assertThat(fixture.voting.requests).isEmpty();
         assertThat(fixture.log.applied().table().find(id)).isNull();
     }
 
@@ -60,7 +60,7 @@ class LevelGateTest {
 
     @Test
     void branchWithoutAnInstanceNeedsNoLevel() {
-        Reply begun = fixture.coordinator.begin(null, Duration.ofSeconds(60), Requester.NOBODY);
+        Reply begun = fixture.coordinator.begin(null, Duration.ofSeconds(60), Requester.UNIDENTIFIED);
 
         assertThat(begun).isInstanceOf(Reply.Accepted.class);
     }

@@ -23,30 +23,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LogAccessTest {
 
     private static final Command COMMAND = new Command.AdvanceTime();
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final RuntimeFixture fixture = new RuntimeFixture();
     private final AtomicInteger attempts = new AtomicInteger();
 
     @AfterEach
-    void nobodyElseIsInterrupted() {
+    void clearInterrupt() {
         boolean unused = Thread.interrupted();
     }
 
-    private LogAccess over(CompletableFuture<Reply> answer, Duration patience) {
+    private LogAccess over(CompletableFuture<Reply> response, Duration timeout) {
         return new LogAccess(
                 fixture.log,
                 command -> {
                     attempts.incrementAndGet();
-                    return answer;
+                    return response;
                 },
-                patience);
+                timeout);
     }
 
     @Test
     void retriesWithPausesUntilTheTimeoutWithoutALeader() {
         UnavailableException refused = new UnavailableException("no leader", null);
-        LogAccess access = over(CompletableFuture.failedFuture(refused), PATIENCE);
+        LogAccess access = over(CompletableFuture.failedFuture(refused), TIMEOUT);
 
         assertThatThrownBy(() -> access.apply(COMMAND)).isSameAs(refused);
 
@@ -56,21 +56,21 @@ class LogAccessTest {
     /** This lets the commands share an entry. */
     @Test
     void submitsAllCommandsBeforeWaitingForAny() {
-        CompletableFuture<Reply> answer = new CompletableFuture<>();
-        LogAccess access = over(answer, PATIENCE);
+        CompletableFuture<Reply> response = new CompletableFuture<>();
+        LogAccess access = over(response, TIMEOUT);
 
         PendingCall<Reply> first = access.begin(COMMAND);
         PendingCall<Reply> second = access.begin(COMMAND);
         assertThat(attempts).hasValue(2);
 
-        answer.complete(new Reply.Noted());
-        assertThat(first.soon()).isSameAs(second.end());
+        response.complete(new Reply.NoResult());
+        assertThat(first.awaitFirstEntry()).isSameAs(second.await());
         assertThat(attempts).as("what was begun is not asked for again").hasValue(2);
     }
 
     @Test
     void keepsTheInterruptFlagWhenInterruptedWaitingForTheLog() {
-        LogAccess access = over(new CompletableFuture<>(), PATIENCE);
+        LogAccess access = over(new CompletableFuture<>(), TIMEOUT);
         Thread.currentThread().interrupt();
 
         assertThatThrownBy(() -> access.apply(COMMAND)).isInstanceOf(IndeterminateException.class);
@@ -84,9 +84,9 @@ class LogAccessTest {
                 fixture.log,
                 command -> {
                     Thread.currentThread().interrupt();
-                    return answered(CompletableFuture.failedFuture(new UnavailableException("no leader", null)));
+                    return completed(CompletableFuture.failedFuture(new UnavailableException("no leader", null)));
                 },
-                PATIENCE);
+                TIMEOUT);
 
         assertThatThrownBy(() -> access.apply(COMMAND)).isInstanceOf(IndeterminateException.class);
 
@@ -94,14 +94,14 @@ class LogAccessTest {
     }
 
     /** Reading a completed future does not check the interrupt flag. */
-    private static CompletableFuture<Reply> answered(CompletableFuture<Reply> done) {
+    private static CompletableFuture<Reply> completed(CompletableFuture<Reply> done) {
         assertThat(done).isDone();
         return done;
     }
 
     @Test
     void readThatTimesOutIsUnavailable() {
-        LogAccess access = new LogAccess(new SilentLog(), fixture.proposer, Duration.ofMillis(20));
+        LogAccess access = new LogAccess(new UnresponsiveLog(), fixture.proposer, Duration.ofMillis(20));
 
         assertThatThrownBy(access::read).isInstanceOf(UnavailableException.class);
     }
@@ -110,25 +110,25 @@ class LogAccessTest {
         return List.of(
                 new UnavailableException("no leader", null),
                 new OverloadedException("too much"),
-                new NoRoomException("full"),
+                new InsufficientSpaceException("full"),
                 new IndeterminateException("open", null));
     }
 
     @ParameterizedTest
     @MethodSource("known")
     void passesKnownExceptionsThroughUnchanged(RuntimeException thrown) {
-        assertThat(LogAccess.known(thrown)).isSameAs(thrown);
+        assertThat(LogAccess.translate(thrown)).isSameAs(thrown);
     }
 
     @Test
     void translatesLogExceptions() {
-        assertThat(LogAccess.known(new LogRefusedException(LogRefusedException.Reason.OVERLOADED, "too much")))
+        assertThat(LogAccess.translate(new LogRefusedException(LogRefusedException.Reason.OVERLOADED, "too much")))
                 .isInstanceOf(OverloadedException.class);
-        assertThat(LogAccess.known(new IllegalStateException("broken"))).isInstanceOf(IndeterminateException.class);
+        assertThat(LogAccess.translate(new IllegalStateException("broken"))).isInstanceOf(IndeterminateException.class);
     }
 
     /** A log whose reads never complete. */
-    private static final class SilentLog implements ReplicatedLog {
+    private static final class UnresponsiveLog implements ReplicatedLog {
 
         @Override
         public CompletableFuture<List<Reply>> append(List<Command> commands) {

@@ -29,7 +29,7 @@ class OwnerStampingTest {
 
     OwnerStampingTest() {
         fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
-        ReplicatedLog behind = new Behind(fixture.log, fixture.log.applied());
+        ReplicatedLog behind = new LaggingLog(fixture.log, fixture.log.applied());
         fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 3, "0.3.0"));
         fixture.coordinator.raiseLevel(3, List.of("n1"));
         Proposer proposer = new GroupCommit(behind, Runnable::run, () -> false);
@@ -39,34 +39,34 @@ class OwnerStampingTest {
                 fixture.voting,
                 fixture.completions,
                 fixture.clock,
-                new Admission(100, new NodeVitals(), new AdmissionLimiter()));
-        Reply begun = fixture.coordinator.begin(null, Duration.ofMinutes(1), asker("alice"));
+                new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
+        Reply begun = fixture.coordinator.begin(null, Duration.ofMinutes(1), requester("alice"));
         id = ((Reply.Accepted) begun).transaction().id();
     }
 
-    private static Requester asker(@Nullable String principal) {
+    private static Requester requester(@Nullable String principal) {
         return new Requester(principal, null, null);
     }
 
     @Test
     void laggingNodeRejectsADecisionByAnotherPrincipal() {
-        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker("mallory"))))
+        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), requester("mallory"))))
                 .isEqualTo(new Rejection.NotOwner(id));
     }
 
     @Test
     void laggingNodeRejectsADecisionByAnUnnamedCaller() {
-        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker(Header.NO_NAME))))
+        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), requester(Header.ANONYMOUS))))
                 .isEqualTo(new Rejection.NotOwner(id));
     }
 
     /** A log whose applied state is stale until a read. */
-    private static final class Behind implements ReplicatedLog {
+    private static final class LaggingLog implements ReplicatedLog {
 
         private final ReplicatedLog log;
         private @Nullable CoordinatorState old;
 
-        Behind(ReplicatedLog log, CoordinatorState old) {
+        LaggingLog(ReplicatedLog log, CoordinatorState old) {
             this.log = log;
             this.old = old;
         }

@@ -15,14 +15,14 @@ class PolicyAdoptionTest {
     void newLeaderAppliesItsPolicyToTheCluster() {
         Policy own = new Policy(Duration.ofMinutes(5), Duration.ofMinutes(7));
 
-        new PolicyAdoption(own, fixture.proposer).leading(CoordinatorState.empty());
+        new PolicyAdoption(own, fixture.proposer).onLeaderReady(CoordinatorState.empty());
 
         assertThat(fixture.log.applied().policy()).isEqualTo(own);
     }
 
     @Test
     void leaderWritesNothingIfItsPolicyIsAlreadyInEffect() {
-        new PolicyAdoption(Policy.DEFAULT, fixture.proposer).leading(CoordinatorState.empty());
+        new PolicyAdoption(Policy.DEFAULT, fixture.proposer).onLeaderReady(CoordinatorState.empty());
 
         assertThat(fixture.log.entries()).isZero();
     }

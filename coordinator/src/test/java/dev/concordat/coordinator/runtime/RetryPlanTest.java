@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class RetryPlanTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long BEGIN = Long.MAX_VALUE - 5;
-    private static final long END = BEGIN + PATIENCE.toNanos();
+    private static final long END = BEGIN + TIMEOUT.toNanos();
 
     private final UnavailableException refused = new UnavailableException("no leader", null);
     private final IndeterminateException open = new IndeterminateException("silence", null);
-    private final RetryPlan persistence = new RetryPlan(BEGIN, PATIENCE);
+    private final RetryPlan retryPlan = new RetryPlan(BEGIN, TIMEOUT);
 
     @Test
     void pausesDoubleUpToAMaximum() {
@@ -24,35 +24,35 @@ class RetryPlanTest {
     }
 
     private long pause() {
-        return persistence.afterFailure(refused, BEGIN).toMillis();
+        return retryPlan.afterFailure(refused, BEGIN).toMillis();
     }
 
     @Test
     void retriesOnlyUntilTheDeadline() {
-        assertThat(persistence.afterFailure(refused, END - 1)).isPositive();
-        assertThatThrownBy(() -> persistence.afterFailure(refused, END)).isSameAs(refused);
+        assertThat(retryPlan.afterFailure(refused, END - 1)).isPositive();
+        assertThatThrownBy(() -> retryPlan.afterFailure(refused, END)).isSameAs(refused);
     }
 
     @Test
     void doesNotRetryOverloadOrLackOfSpace() {
         OverloadedException overloaded = new OverloadedException("too much");
-        NoRoomException full = new NoRoomException("full");
+        InsufficientSpaceException full = new InsufficientSpaceException("full");
 
-        assertThatThrownBy(() -> persistence.afterFailure(overloaded, BEGIN)).isSameAs(overloaded);
-        assertThatThrownBy(() -> persistence.afterFailure(full, BEGIN)).isSameAs(full);
+        assertThatThrownBy(() -> retryPlan.afterFailure(overloaded, BEGIN)).isSameAs(overloaded);
+        assertThatThrownBy(() -> retryPlan.afterFailure(full, BEGIN)).isSameAs(full);
     }
 
     @Test
     void rejectionAfterAnIndeterminateAttemptIsIndeterminate() {
-        persistence.afterFailure(open, BEGIN);
+        retryPlan.afterFailure(open, BEGIN);
 
-        assertThat(catchThrowable(() -> persistence.afterFailure(refused, END)))
+        assertThat(catchThrowable(() -> retryPlan.afterFailure(refused, END)))
                 .isInstanceOf(IndeterminateException.class)
                 .hasCause(refused);
     }
 
     @Test
     void rethrowsAnIndeterminateLastAttemptUnchanged() {
-        assertThatThrownBy(() -> persistence.afterFailure(open, END)).isSameAs(open);
+        assertThatThrownBy(() -> retryPlan.afterFailure(open, END)).isSameAs(open);
     }
 }

@@ -28,7 +28,7 @@ final class RuntimeFixture {
     static final Duration SHORT = Duration.ofMillis(150);
 
     private Instant now = NOW;
-    private int made;
+    private int created;
     final InstantSource clock = () -> now;
     final AppliedFeed feed = new AppliedFeed();
     final FakeLog log = new FakeLog(clock, feed);
@@ -37,7 +37,7 @@ final class RuntimeFixture {
     final CompletionWatch completions = new CompletionWatch(log::applied);
     final ScriptedVoting voting = new ScriptedVoting();
     final Coordinator coordinator = new Coordinator(
-            access, proposer, voting, completions, clock, new Admission(100, new NodeVitals(), new AdmissionLimiter()));
+            access, proposer, voting, completions, clock, new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
 
     RuntimeFixture() {
         feed.subscribe(completions);
@@ -49,12 +49,12 @@ final class RuntimeFixture {
 
     /** Returns an identifier with the current time. */
     TransactionId id() {
-        return idMadeAt(now);
+        return idCreatedAt(now);
     }
 
-    TransactionId idMadeAt(Instant time) {
+    TransactionId idCreatedAt(Instant time) {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        random[0] = (byte) made++;
+        random[0] = (byte) created++;
         return TransactionId.of(time.toEpochMilli(), random);
     }
 
@@ -64,7 +64,7 @@ final class RuntimeFixture {
 
     Reply commit(TransactionId id, BranchSpec... branches) {
         return coordinator.commit(
-                new CommitOrder(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.NOBODY);
+                new CommitOrder(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
     }
 
     static Decided decided(Reply reply) {
@@ -84,17 +84,17 @@ final class RuntimeFixture {
     /** Returns a scripted result for each round and records the requests. */
     static final class ScriptedVoting implements VotingRound {
 
-        record Asked(TransactionId id, List<BranchId> branches, Duration within) {}
+        record VoteRequest(TransactionId id, List<BranchId> branches, Duration within) {}
 
-        final List<Asked> asked = new ArrayList<>();
+        final List<VoteRequest> requests = new ArrayList<>();
         Runnable during = () -> {};
 
         @Nullable
         RoundResult next;
 
         @Override
-        public RoundResult ask(TransactionId id, List<Branch> branches, Duration within, @Nullable TraceParent trace) {
-            asked.add(new Asked(id, branches.stream().map(Branch::id).toList(), within));
+        public RoundResult requestVotes(TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
+            requests.add(new VoteRequest(id, branches.stream().map(Branch::id).toList(), timeout));
             Runnable once = during;
             during = () -> {};
             once.run();

@@ -37,20 +37,20 @@ public final class SteppedCoordinator {
 
     /** An asynchronous voting round. */
     public interface Round {
-        void ask(TransactionId id, List<Branch> branches, Duration within, Consumer<RoundResult> then);
+        void requestVotes(TransactionId id, List<Branch> branches, Duration timeout, Consumer<RoundResult> then);
     }
 
     /** The faults that a mutant injects here. All methods return false without a mutant. */
-    public interface Breaks {
-        boolean forgetsWhatWasLeftOpen();
+    public interface InjectedBugs {
+        boolean forgetsIndeterminateAppend();
 
-        boolean answersFromTheRehearsal();
+        boolean respondsFromDryRun();
 
         boolean abortsWithoutAnEntry();
 
         boolean presumesAbort();
 
-        boolean countsSilenceAsYes();
+        boolean treatsTimeoutAsYes();
     }
 
     private final ReplicatedLog log;
@@ -58,8 +58,8 @@ public final class SteppedCoordinator {
     private final Round voting;
     private final InstantSource clock;
     private final Schedule schedule;
-    private final Duration patience;
-    private final Breaks breaks;
+    private final Duration timeout;
+    private final InjectedBugs injectedBugs;
 
     public SteppedCoordinator(
             ReplicatedLog log,
@@ -67,187 +67,187 @@ public final class SteppedCoordinator {
             Round voting,
             InstantSource clock,
             Schedule schedule,
-            Duration patience,
-            Breaks breaks) {
+            Duration timeout,
+            InjectedBugs injectedBugs) {
         this.log = log;
         this.proposer = proposer;
         this.voting = voting;
         this.clock = clock;
         this.schedule = schedule;
-        this.patience = patience;
-        this.breaks = breaks;
+        this.timeout = timeout;
+        this.injectedBugs = injectedBugs;
     }
 
     /** The receiver of a result: a value, or the exception that the blocking form would throw. */
-    public record Answer<T>(Consumer<T> then, Consumer<RuntimeException> failed) {}
+    public record ResultHandler<T>(Consumer<T> then, Consumer<RuntimeException> failed) {}
 
     /** Submits the command as a client request. */
-    public void ask(Command command, Answer<Reply> answer) {
+    public void submit(Command command, ResultHandler<Reply> handler) {
         List<BranchSpec> named = command instanceof Command.Enlist enlist
                 ? List.of(enlist.branch())
                 : command instanceof Command.DecideAbort abort ? abort.branches() : List.of();
-        if (!isRefused(named, answer)) {
-            apply(command, answer);
+        if (!isRefused(named, handler)) {
+            apply(command, handler);
         }
     }
 
-    private boolean isRefused(List<BranchSpec> named, Answer<?> answer) {
+    private boolean isRefused(List<BranchSpec> named, ResultHandler<?> handler) {
         LevelTooLowException refusal =
                 LevelTooLowException.refusalOf(named, log.applied().nodes());
         if (refusal != null) {
-            schedule.after(0, () -> answer.failed().accept(refusal));
+            schedule.after(0, () -> handler.failed().accept(refusal));
         }
         return refusal != null;
     }
 
-    private void apply(Command command, Answer<Reply> answer) {
-        persist(() -> proposer.submit(command), answer, new RetryPlan(schedule.nanos(), patience));
+    private void apply(Command command, ResultHandler<Reply> handler) {
+        withRetries(() -> proposer.submit(command), handler, new RetryPlan(schedule.nanos(), timeout));
     }
 
-    public void read(Answer<CoordinatorState> answer) {
-        Answer<CoordinatorState> certain = new Answer<>(answer.then(), failure -> answer.failed()
+    public void read(ResultHandler<CoordinatorState> handler) {
+        ResultHandler<CoordinatorState> certain = new ResultHandler<>(handler.then(), failure -> handler.failed()
                 .accept(
                         failure instanceof IndeterminateException
                                 ? new UnavailableException("no recent state", failure)
                                 : failure));
-        persist(log::read, certain, new RetryPlan(schedule.nanos(), patience));
+        withRetries(log::read, certain, new RetryPlan(schedule.nanos(), timeout));
     }
 
-    private <T> void persist(Supplier<CompletableFuture<T>> attempt, Answer<T> answer, RetryPlan persistence) {
+    private <T> void withRetries(Supplier<CompletableFuture<T>> attempt, ResultHandler<T> handler, RetryPlan retryPlan) {
         var unused = attempt.get()
                 .whenComplete((value, thrown) -> schedule.after(
                         0,
                         thrown == null
-                                ? () -> answer.then().accept(value)
-                                : () -> again(attempt, answer, persistence, thrown)));
+                                ? () -> handler.then().accept(value)
+                                : () -> retry(attempt, handler, retryPlan, thrown)));
     }
 
-    private <T> void again(
-            Supplier<CompletableFuture<T>> attempt, Answer<T> answer, RetryPlan persistence, Throwable thrown) {
+    private <T> void retry(
+            Supplier<CompletableFuture<T>> attempt, ResultHandler<T> handler, RetryPlan retryPlan, Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        RuntimeException failure = LogAccess.known(cause);
-        if (breaks.forgetsWhatWasLeftOpen() && failure instanceof IndeterminateException) {
+        RuntimeException failure = LogAccess.translate(cause);
+        if (injectedBugs.forgetsIndeterminateAppend() && failure instanceof IndeterminateException) {
             failure = new UnavailableException("forgotten", failure);
         }
         Duration pause;
         try {
-            pause = persistence.afterFailure(failure, schedule.nanos());
-        } catch (RuntimeException over) {
-            answer.failed().accept(over);
+            pause = retryPlan.afterFailure(failure, schedule.nanos());
+        } catch (RuntimeException done) {
+            handler.failed().accept(done);
             return;
         }
-        schedule.after(pause.toMillis(), () -> persist(attempt, answer, persistence));
+        schedule.after(pause.toMillis(), () -> withRetries(attempt, handler, retryPlan));
     }
 
-    public void commit(CommitOrder order, Answer<Reply> answer) {
-        if (isRefused(order.branches(), answer)) {
+    public void commit(CommitOrder order, ResultHandler<Reply> handler) {
+        if (isRefused(order.branches(), handler)) {
             return;
         }
-        CommitPlan commitment = new CommitPlan(order, schedule.nanos());
-        follow(order, commitment, commitment.start(), answer);
+        CommitPlan plan = new CommitPlan(order, schedule.nanos());
+        runStep(order, plan, plan.start(), handler);
     }
 
-    private void follow(CommitOrder order, CommitPlan commitment, CommitPlan.Step step, Answer<Reply> answer) {
+    private void runStep(CommitOrder order, CommitPlan plan, CommitPlan.Step step, ResultHandler<Reply> handler) {
         switch (step) {
-            case CommitPlan.Step.Answer over -> answer.then().accept(over.reply());
-            case CommitPlan.Step.Apply apply -> apply(order, commitment, apply.command(), answer);
+            case CommitPlan.Step.Respond done -> handler.then().accept(done.reply());
+            case CommitPlan.Step.Apply apply -> apply(order, plan, apply.command(), handler);
             case CommitPlan.Step.Read read ->
-                read(new Answer<>(recent -> rehearse(order, commitment, recent, answer), answer.failed()));
-            case CommitPlan.Step.Ask ask ->
-                voting.ask(
+                read(new ResultHandler<>(recent -> dryRun(order, plan, recent, handler), handler.failed()));
+            case CommitPlan.Step.RequestVotes requestVotes ->
+                voting.requestVotes(
                         order.id(),
-                        ask.branches(),
-                        commitment.within(log.applied(), clock.millis(), schedule.nanos()),
-                        round -> follow(order, commitment, commitment.voted(counted(ask, round)), answer));
+                        requestVotes.branches(),
+                        plan.votingTimeout(log.applied(), clock.millis(), schedule.nanos()),
+                        round -> runStep(order, plan, plan.onVotes(counted(requestVotes, round)), handler));
         }
     }
 
-    private RoundResult counted(CommitPlan.Step.Ask ask, RoundResult round) {
-        if (breaks.countsSilenceAsYes() && round instanceof RoundResult.Failed) {
+    private RoundResult counted(CommitPlan.Step.RequestVotes requestVotes, RoundResult round) {
+        if (injectedBugs.treatsTimeoutAsYes() && round instanceof RoundResult.Failed) {
             var votes = new TreeMap<>(round.votes());
-            ask.branches().forEach(branch -> votes.put(branch.id(), Vote.PREPARED));
+            requestVotes.branches().forEach(branch -> votes.put(branch.id(), Vote.PREPARED));
             return new RoundResult.Unanimous(votes);
         }
         return round;
     }
 
-    private void apply(CommitOrder order, CommitPlan commitment, Command command, Answer<Reply> answer) {
-        if (breaks.answersFromTheRehearsal()
-                || (breaks.abortsWithoutAnEntry() && command instanceof Command.DecideAbort)) {
-            Reply rehearsed = Protocol.apply(log.applied(), command, new LogTime(clock.millis()))
+    private void apply(CommitOrder order, CommitPlan plan, Command command, ResultHandler<Reply> handler) {
+        if (injectedBugs.respondsFromDryRun()
+                || (injectedBugs.abortsWithoutAnEntry() && command instanceof Command.DecideAbort)) {
+            Reply dryRunReply = Protocol.apply(log.applied(), command, new LogTime(clock.millis()))
                     .reply();
-            follow(order, commitment, commitment.applied(rehearsed), answer);
+            runStep(order, plan, plan.onApplied(dryRunReply), handler);
             return;
         }
         apply(
                 command,
-                new Answer<>(
-                        reply -> follow(order, commitment, commitment.applied(reply), answer),
-                        failure -> refused(order, commitment, failure, answer)));
+                new ResultHandler<>(
+                        reply -> runStep(order, plan, plan.onApplied(reply), handler),
+                        failure -> refused(order, plan, failure, handler)));
     }
 
-    private void refused(CommitOrder order, CommitPlan commitment, RuntimeException failure, Answer<Reply> answer) {
-        if (!(failure instanceof NoRoomException full)) {
-            answer.failed().accept(failure);
+    private void refused(CommitOrder order, CommitPlan plan, RuntimeException failure, ResultHandler<Reply> handler) {
+        if (!(failure instanceof InsufficientSpaceException full)) {
+            handler.failed().accept(failure);
             return;
         }
         CommitPlan.Step next;
         try {
-            next = commitment.refusedForSpace(full);
-        } catch (NoRoomException still) {
-            answer.failed().accept(still);
+            next = plan.onInsufficientSpace(full);
+        } catch (InsufficientSpaceException still) {
+            handler.failed().accept(still);
             return;
         }
-        follow(order, commitment, next, answer);
+        runStep(order, plan, next, handler);
     }
 
-    private void rehearse(CommitOrder order, CommitPlan commitment, CoordinatorState recent, Answer<Reply> answer) {
+    private void dryRun(CommitOrder order, CommitPlan plan, CoordinatorState recent, ResultHandler<Reply> handler) {
         CommitPlan.Step next;
         try {
-            next = commitment.read(recent, clock.millis());
-        } catch (NoRoomException full) {
-            answer.failed().accept(full);
+            next = plan.onRead(recent, clock.millis());
+        } catch (InsufficientSpaceException full) {
+            handler.failed().accept(full);
             return;
         }
-        follow(order, commitment, next, answer);
+        runStep(order, plan, next, handler);
     }
 
-    public void find(TransactionId id, Answer<Reply> answer) {
-        read(new Answer<>(
-                recent -> answer.then().accept(Coordinator.found(recent, id, clock.millis())), answer.failed()));
+    public void find(TransactionId id, ResultHandler<Reply> handler) {
+        read(new ResultHandler<>(
+                recent -> handler.then().accept(Coordinator.lookup(recent, id, clock.millis())), handler.failed()));
     }
 
-    public void outcomes(List<BranchInquiry> inquiries, Answer<List<Outcome>> answer) {
+    public void outcomes(List<BranchInquiry> inquiries, ResultHandler<List<Outcome>> handler) {
         InquiryPlan steps = new InquiryPlan(inquiries);
-        follow(steps, steps.start(), answer);
+        runStep(steps, steps.start(), handler);
     }
 
-    private void follow(InquiryPlan steps, InquiryPlan.Step step, Answer<List<Outcome>> answer) {
+    private void runStep(InquiryPlan steps, InquiryPlan.Step step, ResultHandler<List<Outcome>> handler) {
         switch (step) {
-            case InquiryPlan.Step.Answer over ->
-                schedule.after(0, () -> answer.then().accept(over.outcomes()));
+            case InquiryPlan.Step.Respond done ->
+                schedule.after(0, () -> handler.then().accept(done.outcomes()));
             case InquiryPlan.Step.Read read ->
-                read(new Answer<>(
-                        recent -> follow(steps, steps.read(recent, clock.millis()), answer), answer.failed()));
+                read(new ResultHandler<>(
+                        recent -> runStep(steps, steps.onRead(recent, clock.millis()), handler), handler.failed()));
             case InquiryPlan.Step.Apply apply ->
-                apply(apply.command(), new Answer<>(noted -> follow(steps, steps.applied(), answer), answer.failed()));
-            case InquiryPlan.Step.Propose propose -> propose(steps, propose.commands(), answer);
+                apply(apply.command(), new ResultHandler<>(noted -> runStep(steps, steps.onApplied(), handler), handler.failed()));
+            case InquiryPlan.Step.Propose propose -> propose(steps, propose.commands(), handler);
         }
     }
 
-    private void propose(InquiryPlan steps, List<Command> commands, Answer<List<Outcome>> answer) {
+    private void propose(InquiryPlan steps, List<Command> commands, ResultHandler<List<Outcome>> handler) {
         List<CompletableFuture<Optional<Reply>>> replies = new ArrayList<>();
         for (Command command : commands) {
-            replies.add(InquiryFlow.replied(
-                    breaks.presumesAbort()
-                            ? CompletableFuture.completedFuture(new Reply.Answered(Outcome.ABORT))
+            replies.add(InquiryFlow.emptyOnFailure(
+                    injectedBugs.presumesAbort()
+                            ? CompletableFuture.completedFuture(new Reply.InquiryOutcome(Outcome.ABORT))
                             : proposer.submit(command)));
         }
         var unused = CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, never) -> follow(
+                .whenComplete((done, never) -> runStep(
                         steps,
-                        steps.proposed(
+                        steps.onReplies(
                                 replies.stream().map(CompletableFuture::join).toList()),
-                        answer));
+                        handler));
     }
 }

@@ -67,7 +67,7 @@ class TransactionQueryTest {
     @Test
     void filtersByName() {
         begin(1);
-        TransactionId named = id(fixture.coordinator.begin("other", Duration.ofMinutes(1), Requester.NOBODY));
+        TransactionId named = id(fixture.coordinator.begin("other", Duration.ofMinutes(1), Requester.UNIDENTIFIED));
 
         assertThat(ids(find(new TransactionQuery(null, null, "other", null, 10, null))))
                 .containsExactly(named);
@@ -113,7 +113,7 @@ class TransactionQueryTest {
         List<TransactionId> begun = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             fixture.advance(Duration.ofMillis(i));
-            begun.add(id(fixture.coordinator.begin("one", Duration.ofMinutes(1), Requester.NOBODY)));
+            begun.add(id(fixture.coordinator.begin("one", Duration.ofMinutes(1), Requester.UNIDENTIFIED)));
         }
         return begun;
     }

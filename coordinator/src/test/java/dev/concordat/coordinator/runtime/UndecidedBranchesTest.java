@@ -26,13 +26,13 @@ class UndecidedBranchesTest {
         return new BranchInquiry(id, new BranchId(branch), false, new ParticipantName("east"));
     }
 
-    private void answer(Outcome outcome, List<BranchInquiry> inquiries) {
+    private void respond(Outcome outcome, List<BranchInquiry> inquiries) {
         undecided.record(inquiries, Collections.nCopies(inquiries.size(), outcome));
     }
 
     @Test
     void groupsRepeatedInquiriesByTransactionOldestFirst() {
-        answer(Outcome.PENDING, List.of(inquiry(2, "1"), inquiry(1, "1"), inquiry(1, "2"), inquiry(1, "1")));
+        respond(Outcome.PENDING, List.of(inquiry(2, "1"), inquiry(1, "1"), inquiry(1, "2"), inquiry(1, "1")));
 
         UndecidedBranches.UndecidedList list = undecided.list(1);
 
@@ -45,17 +45,17 @@ class UndecidedBranchesTest {
 
     @Test
     void dropsABranchThatReceivedItsOutcome() {
-        answer(Outcome.PENDING, List.of(inquiry(1, "1")));
-        answer(Outcome.ABORT, List.of(inquiry(1, "1")));
+        respond(Outcome.PENDING, List.of(inquiry(1, "1")));
+        respond(Outcome.ABORT, List.of(inquiry(1, "1")));
 
         assertThat(undecided.list(1).branches()).isZero();
     }
 
     @Test
     void keepsABranchOnlyWhileItsParticipantInquires() {
-        answer(Outcome.PENDING, List.of(inquiry(1, "1"), inquiry(2, "1")));
+        respond(Outcome.PENDING, List.of(inquiry(1, "1"), inquiry(2, "1")));
         now = now.plus(UndecidedBranches.RETENTION);
-        answer(Outcome.PENDING, List.of(inquiry(2, "1")));
+        respond(Outcome.PENDING, List.of(inquiry(2, "1")));
         now = now.plusSeconds(1);
 
         assertThat(undecided.list(2).items())
@@ -65,7 +65,7 @@ class UndecidedBranchesTest {
 
     @Test
     void isBoundedAndReusesTheSpaceOfStaleBranches() {
-        answer(
+        respond(
                 Outcome.PENDING,
                 IntStream.rangeClosed(0, UndecidedBranches.CAPACITY)
                         .mapToObj(number -> inquiry(number, "1"))
@@ -73,7 +73,7 @@ class UndecidedBranchesTest {
         assertThat(undecided.list(0).branches()).isEqualTo(UndecidedBranches.CAPACITY);
 
         now = now.plus(UndecidedBranches.RETENTION).plusSeconds(1);
-        answer(Outcome.PENDING, List.of(inquiry(0, "2")));
+        respond(Outcome.PENDING, List.of(inquiry(0, "2")));
 
         assertThat(undecided.list(0).branches()).isEqualTo(1);
     }

@@ -16,7 +16,7 @@ class AccessRulesTest {
     private static final String HERE = "127.0.0.1";
 
     private static @Nullable Caller callerOf(AccessRules rules, @Nullable String authorization) {
-        return rules.callerOf(Credentials.of(authorization, null, HERE));
+        return rules.authenticate(Credentials.of(authorization, null, HERE));
     }
 
     @Nested
@@ -110,7 +110,7 @@ class AccessRulesTest {
         @NullAndEmptySource
         @ValueSource(strings = {"Bearer other", "Bearer ", "its-own"})
         void rejectsOtherCredentials(String authorization) {
-            assertThat(rules.asksWhoItIs()).isTrue();
+            assertThat(rules.requiresAuthentication()).isTrue();
             assertThat(callerOf(rules, authorization)).isNull();
         }
 

@@ -15,7 +15,7 @@ class CertificateRulesTest {
     private static final CertificateRules RULES = new CertificateRules(List.of("ann"), List.of("grafana", "ann"));
 
     private static @Nullable Caller caller(AccessRules rules, @Nullable String token, @Nullable String certificate) {
-        return rules.callerOf(new Credentials(token, certificate, "127.0.0.1"));
+        return rules.authenticate(new Credentials(token, certificate, "127.0.0.1"));
     }
 
     @Test
@@ -24,7 +24,7 @@ class CertificateRulesTest {
         assertThat(RULES.callerOf("grafana")).isEqualTo(Caller.named("grafana", Set.of(Role.VIEWER)));
         assertThat(RULES.callerOf("bank-a"))
                 .isEqualTo(Caller.named("bank-a", Set.of(Role.CLIENT, Role.PARTICIPANT)))
-                .matches(caller -> caller.speaksFor("bank-a"));
+                .matches(caller -> caller.mayActAs("bank-a"));
     }
 
     @Test
@@ -33,7 +33,7 @@ class CertificateRulesTest {
         assertThat(caller(rules, null, null)).isNull();
         assertThat(caller(rules, "guessed", null)).isNull();
         assertThat(caller(rules, null, "bank-a")).isNotNull();
-        assertThat(rules.asksWhoItIs()).isTrue();
+        assertThat(rules.requiresAuthentication()).isTrue();
     }
 
     @Test

@@ -18,7 +18,7 @@ class RateLimitTest {
 
     private static long admitted(RateLimit limit, Caller caller, long calls, long now) {
         return LongStream.range(0, calls)
-                .filter(call -> limit.admits(caller, now))
+                .filter(call -> limit.tryAcquire(caller, now))
                 .count();
     }
 
@@ -57,12 +57,12 @@ class RateLimitTest {
     void evictsIdleCallersForNewOnes() {
         RateLimit limit = new RateLimit(2);
         for (int i = 0; i < RateLimit.MAX_CALLERS; i++) {
-            limit.admits(caller("c" + i), START);
+            limit.tryAcquire(caller("c" + i), START);
         }
 
-        assertThat(limit.admits(ALICE, START)).isFalse();
-        assertThat(limit.admits(caller("c1"), START)).isTrue();
-        assertThat(limit.admits(ALICE, START + Duration.ofMillis(501).toNanos()))
+        assertThat(limit.tryAcquire(ALICE, START)).isFalse();
+        assertThat(limit.tryAcquire(caller("c1"), START)).isTrue();
+        assertThat(limit.tryAcquire(ALICE, START + Duration.ofMillis(501).toNanos()))
                 .isTrue();
         assertThat(limit.callers()).isEqualTo(2);
     }

@@ -30,7 +30,7 @@ class TokenFileTest {
     }
 
     private boolean isIn(TokenFile tokens, String token) {
-        return tokens.callerOf(token) != null;
+        return tokens.authenticate(token) != null;
     }
 
     private void pause() {

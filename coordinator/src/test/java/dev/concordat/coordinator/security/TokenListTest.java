@@ -20,18 +20,18 @@ class TokenListTest {
         TokenList list = TokenList.parse(
                 "# who  what  token\n\nbank-a\tclient,participant  " + ONE + " \r\nalice operator " + OTHER);
 
-        assertThat(list.callerOf(ONE)).isEqualTo(Caller.named("bank-a", Set.of(Role.CLIENT, Role.PARTICIPANT)));
-        assertThat(list.callerOf(OTHER)).isEqualTo(Caller.named("alice", Set.of(Role.OPERATOR)));
-        assertThat(list.callerOf(ONE + " ")).isNull();
-        assertThat(list.callerOf("")).isNull();
+        assertThat(list.authenticate(ONE)).isEqualTo(Caller.named("bank-a", Set.of(Role.CLIENT, Role.PARTICIPANT)));
+        assertThat(list.authenticate(OTHER)).isEqualTo(Caller.named("alice", Set.of(Role.OPERATOR)));
+        assertThat(list.authenticate(ONE + " ")).isNull();
+        assertThat(list.authenticate("")).isNull();
     }
 
     @Test
     void aPrincipalMayHaveTokensOfSeveralRoles() {
         TokenList list = TokenList.parse("alice viewer " + ONE + "\nalice operator " + OTHER);
 
-        assertThat(list.callerOf(ONE)).isEqualTo(Caller.named("alice", Set.of(Role.VIEWER)));
-        assertThat(list.callerOf(OTHER)).isEqualTo(Caller.named("alice", Set.of(Role.OPERATOR)));
+        assertThat(list.authenticate(ONE)).isEqualTo(Caller.named("alice", Set.of(Role.VIEWER)));
+        assertThat(list.authenticate(OTHER)).isEqualTo(Caller.named("alice", Set.of(Role.OPERATOR)));
     }
 
     @ParameterizedTest
@@ -63,13 +63,13 @@ class TokenListTest {
 
     @Test
     void listSizeIsLimited() {
-        String most = IntStream.range(0, TokenList.MAX_TOKENS)
+        String max = IntStream.range(0, TokenList.MAX_TOKENS)
                 .mapToObj(i -> "alice viewer " + "%016d".formatted(i))
                 .collect(Collectors.joining("\n"));
 
-        assertThat(TokenList.parse(most).callerOf("%016d".formatted(TokenList.MAX_TOKENS - 1)))
+        assertThat(TokenList.parse(max).authenticate("%016d".formatted(TokenList.MAX_TOKENS - 1)))
                 .isNotNull();
-        assertThatThrownBy(() -> TokenList.parse(most + "\nbob viewer " + ONE)).hasMessageContaining("more than 1000");
+        assertThatThrownBy(() -> TokenList.parse(max + "\nbob viewer " + ONE)).hasMessageContaining("more than 1000");
     }
 
     @Test

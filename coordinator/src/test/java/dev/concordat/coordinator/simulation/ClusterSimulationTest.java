@@ -3,8 +3,8 @@ package dev.concordat.coordinator.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.concordat.coordinator.simulation.ClusterWorld.Goal;
-import dev.concordat.coordinator.simulation.ClusterWorld.Mutant;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.ClusterMutant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs {@link ClusterWorld} over many seeds. {@code -Dclusters.seeds=N} sets their number, and {@code -Dclusters.first=N} the first. */
+/** Runs {@link MultiClusterSimulation} over many seeds. {@code -Dclusters.seeds=N} sets their number, and {@code -Dclusters.first=N} the first. */
 class ClusterSimulationTest {
 
     private static final int SEEDS = 300;
@@ -23,11 +23,11 @@ class ClusterSimulationTest {
         int seeds = Integer.getInteger("clusters.seeds", SEEDS);
         Set<Goal> reached = EnumSet.noneOf(Goal.class);
         for (long seed = first; seed < first + seeds; seed++) {
-            ClusterWorld world = new ClusterWorld(seed, null);
-            assertThatCode(world::run)
+            MultiClusterSimulation context = new MultiClusterSimulation(seed, null);
+            assertThatCode(context::run)
                     .as("replay with -Dclusters.seeds=1 -Dclusters.first=" + seed)
                     .doesNotThrowAnyException();
-            reached.addAll(world.reached);
+            reached.addAll(context.reached);
         }
         if (seeds >= SEEDS) {
             assertThat(reached).containsExactlyInAnyOrder(Goal.values());
@@ -35,18 +35,18 @@ class ClusterSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Mutant.class)
-    void mutantLeavesATransactionHalfDone(Mutant mutant) {
-        assertThat(LongStream.range(0, 10 * SEEDS).anyMatch(seed -> isHalfDone(seed, mutant)))
+    @EnumSource(ClusterMutant.class)
+    void mutantLeavesATransactionHalfDone(ClusterMutant clusterMutant) {
+        assertThat(LongStream.range(0, 10 * SEEDS).anyMatch(seed -> isHalfDone(seed, clusterMutant)))
                 .isTrue();
     }
 
-    private static boolean isHalfDone(long seed, Mutant mutant) {
+    private static boolean isHalfDone(long seed, ClusterMutant clusterMutant) {
         try {
-            new ClusterWorld(seed, mutant).run();
+            new MultiClusterSimulation(seed, clusterMutant).run();
             return false;
         } catch (AssertionError violation) {
-            return String.valueOf(violation.getMessage()).contains(ClusterWorld.HALF_DONE);
+            return String.valueOf(violation.getMessage()).contains(MultiClusterSimulation.HALF_DONE);
         }
     }
 }

@@ -1,19 +1,19 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.simulation.ClusterWorld.Goal;
-import dev.concordat.coordinator.simulation.ClusterWorld.Mutant;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.ClusterMutant;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.branch.ClusterEcho;
+import dev.concordat.participant.internal.branch.BranchClusterCheck;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
-import dev.concordat.participant.internal.branch.Rendezvous;
-import dev.concordat.participant.internal.branch.WaitingSince;
+import dev.concordat.participant.internal.branch.RendezvousHash;
+import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.initiator.CompletionPlan;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortResult;
@@ -36,21 +36,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One service of a {@link ClusterWorld}, with its database. It runs the starter's rules for choosing the cluster, checking the
+ * One service of a {@link MultiClusterSimulation}, with its database. It runs the starter's rules for choosing the cluster, checking the
  * votes, naming prepared transactions, phase two and recovery, and sends its headers as text.
  */
 final class ClusteredService {
 
-    private static final RecoveryPlan.Bounds BOUNDS =
-            new RecoveryPlan.Bounds(Duration.ofMillis(500), Limits.MAX_INQUIRIES);
+    private static final RecoveryPlan.Limits BOUNDS =
+            new RecoveryPlan.Limits(Duration.ofMillis(500), Limits.MAX_INQUIRIES);
     private static final long CALL_TIMEOUT = 600;
 
     final ParticipantName name;
-    private final ClusterWorld world;
+    private final MultiClusterSimulation context;
     private final Gid.Owner owner;
 
     /** The weight of each configured cluster. */
-    private final Map<String, Integer> weights = new TreeMap<>(Map.of(ClusterWorld.DEFAULT, 1));
+    private final Map<String, Integer> weights = new TreeMap<>(Map.of(MultiClusterSimulation.DEFAULT, 1));
 
     /** The time of each PREPARE by its gid. */
     private final Map<String, Long> prepared = new TreeMap<>();
@@ -65,10 +65,10 @@ final class ClusteredService {
     /** A response to a business call. */
     private record Response(boolean ok, String branches) {}
 
-    ClusteredService(ClusterWorld world, int number, boolean released) {
-        this.world = world;
-        this.name = Service.nameOf(number);
-        this.owner = new Gid.Owner(ClusterWorld.DEFAULT, name);
+    ClusteredService(MultiClusterSimulation context, int number, boolean released) {
+        this.context = context;
+        this.name = SimulatedService.nameOf(number);
+        this.owner = new Gid.Owner(MultiClusterSimulation.DEFAULT, name);
         this.released = released;
         recover();
     }
@@ -86,7 +86,7 @@ final class ClusteredService {
     }
 
     void crash(long millis) {
-        downUntil = world.agenda.now() + millis;
+        downUntil = context.eventQueue.now() + millis;
         incarnation++;
     }
 
@@ -100,15 +100,15 @@ final class ClusteredService {
     }
 
     private boolean isUp() {
-        return world.agenda.now() >= downUntil;
+        return context.eventQueue.now() >= downUntil;
     }
 
     private boolean uses(String cluster) {
-        return cluster.equals(ClusterWorld.DEFAULT) || (!released && weights.containsKey(cluster));
+        return cluster.equals(MultiClusterSimulation.DEFAULT) || (!released && weights.containsKey(cluster));
     }
 
     private OwningCluster owning(String cluster) {
-        return new OwningCluster(cluster, cluster.equals(ClusterWorld.DEFAULT), !released);
+        return new OwningCluster(cluster, cluster.equals(MultiClusterSimulation.DEFAULT), !released);
     }
 
     /** Begins a transaction that writes here and at each of the callees, which call one another. Failed calls are rethrown. */
@@ -117,64 +117,64 @@ final class ClusteredService {
             return;
         }
         // The view of which clusters are up is sometimes stale.
-        boolean stale = world.random.nextInt(4) == 0;
+        boolean stale = context.random.nextInt(4) == 0;
         List<String> usable = weights.keySet().stream()
                 .filter(cluster ->
-                        uses(cluster) && (stale || world.cluster(cluster).isUp()))
+                        uses(cluster) && (stale || context.cluster(cluster).isUp()))
                 .toList();
         OwningCluster cluster =
-                owning(Rendezvous.choose(id.value(), usable, one -> one, one -> weights.getOrDefault(one, 0))
-                        .orElse(ClusterWorld.DEFAULT));
+                owning(RendezvousHash.choose(id.value(), usable, one -> one, one -> weights.getOrDefault(one, 0))
+                        .orElse(MultiClusterSimulation.DEFAULT));
         BranchRegistry registry = BranchRegistry.ofInitiator(name, false);
-        ClusterEcho echo = new ClusterEcho(cluster);
+        BranchClusterCheck echo = new BranchClusterCheck(cluster);
         work(id, cluster, registry, echo, callees, () -> {
-            CompletionPlan.Step step = CompletionPlan.of(registry.conclusion());
-            echo.misplaced(ClusterWorld.DEFAULT).forEach((other, branches) -> {
-                world.reached.add(Goal.MISPLACED_BRANCH_ABORTED);
-                world.cluster(other).abort(id, branches);
+            CompletionPlan.Step step = CompletionPlan.of(registry.completionIntent());
+            echo.misplaced(MultiClusterSimulation.DEFAULT).forEach((other, branches) -> {
+                context.reached.add(Goal.MISPLACED_BRANCH_ABORTED);
+                context.cluster(other).abort(id, branches);
             });
             if (step instanceof CompletionPlan.Step.Commit commit) {
-                world.cluster(cluster.id()).commit(id, commit.branches(), reply -> decided(id, cluster, reply));
+                context.cluster(cluster.id()).commit(id, commit.branches(), reply -> decided(id, cluster, reply));
                 return;
             }
             if (step instanceof CompletionPlan.Step.Abort abort) {
-                world.cluster(cluster.id()).abort(id, abort.abort().branches());
+                context.cluster(cluster.id()).abort(id, abort.abort().branches());
             }
-            world.reported.put(id, false);
+            context.reported.put(id, false);
         });
     }
 
     private void decided(TransactionId id, OwningCluster cluster, CommitReply reply) {
-        world.reported.put(id, reply instanceof CommitReply.Committed);
+        context.reported.put(id, reply instanceof CommitReply.Committed);
         if (reply instanceof CommitReply.Committed) {
             note(Goal.COMMITTED_AT_THE_ADDED_CLUSTER, cluster.id().equals("c"));
             note(
                     Goal.COMMITTED_WHILE_ANOTHER_CLUSTER_WAS_DOWN,
-                    !world.clusters.values().stream().allMatch(SimulatedCluster::isUp));
+                    !context.clusters.values().stream().allMatch(SimulatedCluster::isUp));
             note(
                     Goal.COMMITTED_THROUGH_A_RELEASED_STARTER,
-                    world.services.stream().anyMatch(service -> service.released));
+                    context.services.stream().anyMatch(service -> service.released));
         }
     }
 
     private void note(Goal goal, boolean reached) {
         if (reached) {
-            world.reached.add(goal);
+            context.reached.add(goal);
         }
     }
 
     private void handle(String text, List<ClusteredService> callees, Consumer<Response> respond) {
         TransactionHeader header = TransactionHeader.parse(text);
-        String named = released || header.cluster() == null ? ClusterWorld.DEFAULT : header.cluster();
+        String named = released || header.cluster() == null ? MultiClusterSimulation.DEFAULT : header.cluster();
         if (!uses(named)) {
-            world.reached.add(Goal.UNKNOWN_CLUSTER_REJECTED);
+            context.reached.add(Goal.UNKNOWN_CLUSTER_REJECTED);
             respond.accept(new Response(false, ""));
             return;
         }
         OwningCluster cluster =
-                new OwningCluster(named, named.equals(ClusterWorld.DEFAULT), !released && header.cluster() != null);
+                new OwningCluster(named, named.equals(MultiClusterSimulation.DEFAULT), !released && header.cluster() != null);
         BranchRegistry registry = BranchRegistry.ofCall(header.branch(), name);
-        ClusterEcho echo = new ClusterEcho(cluster);
+        BranchClusterCheck echo = new BranchClusterCheck(cluster);
         work(
                 header.transaction(),
                 cluster,
@@ -182,62 +182,62 @@ final class ClusteredService {
                 echo,
                 callees,
                 () -> respond.accept(new Response(
-                        true, (released ? registry.report() : echo.echo(registry.report())).formatCompact())));
+                        true, (released ? registry.report() : echo.addClusterIds(registry.report())).formatCompact())));
     }
 
     private void work(
             TransactionId id,
             OwningCluster cluster,
             BranchRegistry registry,
-            ClusterEcho echo,
+            BranchClusterCheck echo,
             List<ClusteredService> callees,
-            Runnable then) {
+            Runnable callback) {
         BranchId local = registry.openLocal();
         BranchKey key = cluster.key(id, local);
         boolean fenced = fence.containsKey(row(key));
         if (!fenced) {
-            prepared.put(new Gid(owner, key, Duration.ofMillis(ClusterWorld.TIMEOUT)).format(), world.agenda.now());
+            prepared.put(new Gid(owner, key, Duration.ofMillis(MultiClusterSimulation.TIMEOUT)).format(), context.eventQueue.now());
         }
-        registry.voted(local, fenced ? Vote.REFUSED : Vote.PREPARED);
+        registry.recordVote(local, fenced ? Vote.REFUSED : Vote.PREPARED);
         if (callees.isEmpty()) {
-            then.run();
+            callback.run();
             return;
         }
         BranchId call = registry.openCall();
-        String header = new TransactionHeader(id, Duration.ofMillis(ClusterWorld.TIMEOUT), call)
-                .withCluster(cluster.parameter())
+        String header = new TransactionHeader(id, Duration.ofMillis(MultiClusterSimulation.TIMEOUT), call)
+                .withCluster(cluster.headerParameter())
                 .format();
         call(header, callees, response -> {
             if (response == null) {
-                registry.lost(call, callees.getFirst().name, "no response");
+                registry.recordLostCall(call, callees.getFirst().name, "no response");
             } else if (response.ok()) {
                 BranchesHeader votes = BranchesHeader.parse(response.branches());
-                boolean unchecked = released || world.is(Mutant.ACCEPTS_A_VOTE_WITHOUT_THE_CLUSTER);
-                registry.answered(call, unchecked ? votes : echo.check(votes, registry));
+                boolean unchecked = released || context.is(ClusterMutant.ACCEPTS_A_VOTE_WITHOUT_THE_CLUSTER);
+                registry.recordResponse(call, unchecked ? votes : echo.check(votes, registry));
             } else {
-                registry.failed(call, BranchesHeader.parse(response.branches()));
+                registry.recordErrorResponse(call, BranchesHeader.parse(response.branches()));
                 registry.setRollbackOnly("requested", "a call failed");
             }
-            then.run();
+            callback.run();
         });
     }
 
-    private void call(String header, List<ClusteredService> callees, Consumer<@Nullable Response> then) {
+    private void call(String header, List<ClusteredService> callees, Consumer<@Nullable Response> callback) {
         int caller = incarnation;
         AtomicBoolean ended = new AtomicBoolean();
         Consumer<@Nullable Response> once = response -> {
             if (incarnation == caller && !ended.getAndSet(true)) {
-                then.accept(response);
+                callback.accept(response);
             }
         };
-        world.agenda.after(CALL_TIMEOUT * callees.size(), () -> once.accept(null));
+        context.eventQueue.after(CALL_TIMEOUT * callees.size(), () -> once.accept(null));
         ClusteredService callee = callees.getFirst();
-        world.send(() -> {
+        context.send(() -> {
             if (callee.isUp()) {
                 callee.handle(
                         header,
                         callees.subList(1, callees.size()),
-                        response -> world.send(() -> once.accept(response)));
+                        response -> context.send(() -> once.accept(response)));
             }
         });
     }
@@ -253,25 +253,25 @@ final class ClusteredService {
         while (true) {
             switch (step) {
                 case PhaseTwoPlan.Step.FindPrepared find ->
-                    step = plan.found(prepared.keySet().stream()
+                    step = plan.onPreparedLookup(prepared.keySet().stream()
                             .filter(gid -> gid.startsWith(Gid.prefix(owner, key)))
                             .findFirst()
                             .orElse(null));
-                case PhaseTwoPlan.Step.FindFence find -> step = plan.fenced(fence.get(row(key)));
-                case PhaseTwoPlan.Step.Perform perform -> step = plan.performed(perform(perform, key));
+                case PhaseTwoPlan.Step.FindFence find -> step = plan.onFenceLookup(fence.get(row(key)));
+                case PhaseTwoPlan.Step.Perform perform -> step = plan.onPerformed(perform(perform, key));
                 case PhaseTwoPlan.Step.Busy busy -> {
                     return false;
                 }
-                case PhaseTwoPlan.Step.Answered answered -> {
-                    return answered.answer().result() == CommitResult.DONE
-                            || answered.answer().result() == AbortResult.DONE;
+                case PhaseTwoPlan.Step.Done done -> {
+                    return done.result().result() == CommitResult.DONE
+                            || done.result().result() == AbortResult.DONE;
                 }
             }
         }
     }
 
     private PhaseTwoPlan.Effect perform(PhaseTwoPlan.Step.Perform step, BranchKey key) {
-        if (step.move() instanceof BranchAction.LeaveTombstone) {
+        if (step.action() instanceof BranchAction.WriteTombstone) {
             // The insert waits for the uncommitted fence row of the same branch under another cluster.
             if (prepared.keySet().stream()
                     .anyMatch(gid -> Gid.branchOf(gid).orElseThrow().equals(row(key)))) {
@@ -280,7 +280,7 @@ final class ClusteredService {
             fence.put(row(key), FenceKind.TOMBSTONE);
         } else {
             prepared.remove(step.gid());
-            if (step.move() instanceof BranchAction.CommitPrepared) {
+            if (step.action() instanceof BranchAction.CommitPrepared) {
                 fence.put(row(key), FenceKind.WORK);
             }
         }
@@ -292,41 +292,41 @@ final class ClusteredService {
     }
 
     private void recover() {
-        world.agenda.after(world.random.nextLong(500, 4_000), this::recover);
+        context.eventQueue.after(context.random.nextLong(500, 4_000), this::recover);
         if (!isUp()) {
             return;
         }
-        List<RecoveryPlan.Waiting> found = new ArrayList<>();
+        List<RecoveryPlan.WaitingBranch> found = new ArrayList<>();
         prepared.forEach((text, at) -> {
             Gid gid = Gid.parse(owner, text).orElseThrow();
-            found.add(new RecoveryPlan.Waiting(gid.key(), Duration.ofMillis(world.agenda.now() - at), gid.timeout()));
+            found.add(new RecoveryPlan.WaitingBranch(gid.key(), Duration.ofMillis(context.eventQueue.now() - at), gid.timeout()));
         });
-        for (String cluster : world.clusters.keySet()) {
+        for (String cluster : context.clusters.keySet()) {
             if (uses(cluster)) {
                 inquire(
                         cluster,
-                        world.is(Mutant.INQUIRES_AT_THE_DEFAULT_CLUSTER) ? ClusterWorld.DEFAULT : cluster,
+                        context.is(ClusterMutant.INQUIRES_AT_THE_DEFAULT_CLUSTER) ? MultiClusterSimulation.DEFAULT : cluster,
                         found);
-            } else if (world.is(Mutant.INQUIRES_ABOUT_AN_UNCONFIGURED_CLUSTER_AT_THE_DEFAULT)) {
-                inquire(cluster, ClusterWorld.DEFAULT, found);
+            } else if (context.is(ClusterMutant.INQUIRES_ABOUT_AN_UNCONFIGURED_CLUSTER_AT_THE_DEFAULT)) {
+                inquire(cluster, MultiClusterSimulation.DEFAULT, found);
             } else {
                 note(Goal.UNCONFIGURED_BRANCH_LEFT_PREPARED, hasPrepared(cluster));
             }
         }
     }
 
-    private void inquire(String cluster, String at, List<RecoveryPlan.Waiting> found) {
+    private void inquire(String cluster, String at, List<RecoveryPlan.WaitingBranch> found) {
         RecoveryPlan plan =
-                new RecoveryPlan(name, owning(cluster), found, new WaitingSince(), world.agenda.nanos(), BOUNDS);
-        if (plan.start() instanceof RecoveryPlan.Step.Ask ask) {
-            world.cluster(at).inquire(ask.inquiries(), outcomes -> {
-                RecoveryPlan.Step step = plan.answered(outcomes);
-                while (isUp() && step instanceof RecoveryPlan.Step.CarryOut ordered) {
+                new RecoveryPlan(name, owning(cluster), found, new InDoubtAges(), context.eventQueue.nanos(), BOUNDS);
+        if (plan.start() instanceof RecoveryPlan.Step.Inquire inquire) {
+            context.cluster(at).inquire(inquire.inquiries(), outcomes -> {
+                RecoveryPlan.Step step = plan.onResponse(outcomes);
+                while (isUp() && step instanceof RecoveryPlan.Step.Execute ordered) {
                     ordered.branches().forEach(key -> execute(ordered.order(), key));
                     note(
                             Goal.COMMITTED_BY_INQUIRY_AT_ANOTHER_CLUSTER,
-                            ordered.order() == Order.COMMIT && !cluster.equals(ClusterWorld.DEFAULT));
-                    step = plan.carriedOut();
+                            ordered.order() == Order.COMMIT && !cluster.equals(MultiClusterSimulation.DEFAULT));
+                    step = plan.onExecuted();
                 }
             });
         }

@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.rest.ServedAnswer;
+import dev.concordat.coordinator.rest.ServedResponse;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.participant.internal.request.GroupPlan;
+import dev.concordat.participant.internal.request.CommitBatchPlan;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
@@ -12,32 +12,32 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups one process's commits for one node. It runs the starter's {@link GroupPlan} by events, as the starter's class
+ * Groups one process's commits for one node. It runs the starter's {@link CommitBatchPlan} by events, as the starter's class
  * of the same name does with futures.
  */
 final class CommitGroups {
 
     /** The interval for checking whether any caller still waits for a response; longer than in the starter. */
-    private static final long LOOK = 100;
+    private static final long CHECK_INTERVAL = 100;
 
     /** The length assumed for one commit in a request. Unit tests cover the limit on the body size. */
     private static final int LENGTH = 200;
 
     /** The starter sends more requests concurrently only if one hangs. */
-    private static final int MOST_UNDER_WAY = 1;
+    private static final int MAX_IN_FLIGHT = 1;
 
-    private final World world;
-    private final Client client;
-    private final GroupPlan<Waiting> plan;
+    private final SimulationContext context;
+    private final SimulatedClient client;
+    private final CommitBatchPlan<QueuedCommit> plan;
 
     /** One transaction's part of a group. */
     record Commit(TransactionId id, List<BranchSpec> branches) {}
 
     /** The response for one transaction of a group. */
-    record Part(TransactionId id, Node.Answer<Reply> answer) {}
+    record Part(TransactionId id, SimulatedNode.Response<Reply> answer) {}
 
-    private record Waiting(Commit commit, Node node, long timeout, BooleanSupplier wanted, Exchange.Heard<Reply> heard)
-            implements GroupPlan.Member {
+    private record QueuedCommit(Commit commit, SimulatedNode node, long timeout, BooleanSupplier wanted, RetryingRequest.ResultListener<Reply> heard)
+            implements CommitBatchPlan.Item {
 
         @Override
         public int length() {
@@ -45,26 +45,26 @@ final class CommitGroups {
         }
 
         @Override
-        public boolean isWanted() {
+        public boolean isAwaited() {
             return wanted.getAsBoolean();
         }
     }
 
-    CommitGroups(World world, Client client) {
-        this.world = world;
+    CommitGroups(SimulationContext context, SimulatedClient client) {
+        this.context = context;
         this.client = client;
-        this.plan = new GroupPlan<>(MOST_UNDER_WAY);
+        this.plan = new CommitBatchPlan<>(MAX_IN_FLIGHT);
     }
 
-    void ask(Commit commit, Node node, long timeout, BooleanSupplier isWanted, Exchange.Heard<Reply> heard) {
-        plan.add(new Waiting(commit, node, timeout, isWanted, heard));
+    void submit(Commit commit, SimulatedNode node, long timeout, BooleanSupplier isWanted, RetryingRequest.ResultListener<Reply> received) {
+        plan.add(new QueuedCommit(commit, node, timeout, isWanted, received));
         sendWaiting();
     }
 
     private void sendWaiting() {
-        for (List<Waiting> group = plan.next(world.agenda.nanos());
+        for (List<QueuedCommit> group = plan.next(context.eventQueue.nanos());
                 !group.isEmpty();
-                group = plan.next(world.agenda.nanos())) {
+                group = plan.next(context.eventQueue.nanos())) {
             new Request(group).send();
         }
     }
@@ -72,92 +72,92 @@ final class CommitGroups {
     /** A request in flight. */
     private final class Request {
 
-        private final List<Waiting> group;
-        private boolean over;
+        private final List<QueuedCommit> group;
+        private boolean done;
 
-        Request(List<Waiting> group) {
+        Request(List<QueuedCommit> group) {
             this.group = group;
         }
 
         void send() {
-            Waiting first = group.getFirst();
-            long longest = group.stream().mapToLong(Waiting::timeout).max().orElseThrow();
+            QueuedCommit first = group.getFirst();
+            long longest = group.stream().mapToLong(QueuedCommit::timeout).max().orElseThrow();
             if (group.size() == 1) {
                 client.send(
                         first.node(),
                         longest,
-                        (Exchange.Request<Reply>) (node, reply) -> node.commit(first.commit(), reply),
-                        (reply, answer) -> {
-                            if (!over) {
-                                over(reply);
-                                first.heard().ended(reply, answer);
+                        (RetryingRequest.Request<Reply>) (node, reply) -> node.commit(first.commit(), reply),
+                        (reply, response) -> {
+                            if (!done) {
+                                finish(reply);
+                                first.heard().ended(reply, response);
                             }
                         });
             } else {
-                world.saw(CoverageGoal.COMMITS_WENT_TOGETHER);
-                List<Commit> commits = group.stream().map(Waiting::commit).toList();
+                context.cover(CoverageGoal.COMMITS_GROUPED);
+                List<Commit> commits = group.stream().map(QueuedCommit::commit).toList();
                 commits.forEach(commit ->
-                        world.tell(commit.id(), () -> "goes to " + first.node().name() + " in " + commits));
+                        context.log(commit.id(), () -> "goes to " + first.node().name() + " in " + commits));
                 client.send(
                         first.node(),
                         longest,
-                        (Exchange.Request<List<Part>>) (node, reply) -> node.commits(commits, reply),
+                        (RetryingRequest.Request<List<Part>>) (node, reply) -> node.commits(commits, reply),
                         this::ended);
             }
-            world.agenda.after(longest + LOOK, this::look);
+            context.eventQueue.after(longest + CHECK_INTERVAL, this::check);
         }
 
         /** Abandons an unfinished response once no caller waits for it. */
-        private void look() {
-            if (!over && group.stream().noneMatch(Waiting::isWanted)) {
-                over(new RequestResult.Lost("given up"));
-            } else if (!over) {
-                world.agenda.after(LOOK, this::look);
+        private void check() {
+            if (!done && group.stream().noneMatch(QueuedCommit::isAwaited)) {
+                finish(new RequestResult.Lost("given up"));
+            } else if (!done) {
+                context.eventQueue.after(CHECK_INTERVAL, this::check);
             }
         }
 
-        private GroupPlan.Verdict over(RequestResult reply) {
-            over = true;
-            GroupPlan.Verdict verdict = plan.ended(group, reply, world.agenda.nanos());
+        private CommitBatchPlan.Disposition finish(RequestResult reply) {
+            done = true;
+            CommitBatchPlan.Disposition disposition = plan.onResult(group, reply, context.eventQueue.nanos());
             sendWaiting();
-            return verdict;
+            return disposition;
         }
 
-        private void ended(RequestResult reply, Node.@Nullable Answer<List<Part>> answer) {
-            if (over) {
+        private void ended(RequestResult reply, SimulatedNode.@Nullable Response<List<Part>> response) {
+            if (done) {
                 return;
             }
-            switch (over(reply)) {
-                case SAME_FOR_EACH -> {
-                    world.saw(
+            switch (finish(reply)) {
+                case SHARED_RESULT -> {
+                    context.cover(
                             reply instanceof RequestResult.Lost
                                     ? CoverageGoal.GROUP_LOST
                                     : CoverageGoal.GROUP_NOT_DELIVERED);
                     group.forEach(each -> each.heard().ended(reply, null));
                 }
-                case ONE_FOR_EACH ->
-                    answered(Objects.requireNonNull(
-                            Objects.requireNonNull(answer).value()));
-                case SENT_ALONE -> world.saw(CoverageGoal.GROUP_SENT_ONE_BY_ONE);
+                case RESULT_PER_COMMIT ->
+                    onResponse(Objects.requireNonNull(
+                            Objects.requireNonNull(response).value()));
+                case RETRY_INDIVIDUALLY -> context.cover(CoverageGoal.GROUP_SENT_ONE_BY_ONE);
             }
         }
 
-        private void answered(List<Part> parts) {
+        private void onResponse(List<Part> parts) {
             boolean refused = false;
             for (int i = 0; i < group.size(); i++) {
-                Waiting each = group.get(i);
+                QueuedCommit each = group.get(i);
                 Part part = parts.get(i);
-                ServedAnswer served = part.answer().served();
-                RequestResult reply = GroupPlan.told(
+                ServedResponse served = part.answer().served();
+                RequestResult reply = CommitBatchPlan.resultFor(
                         each.commit().id().value(), part.id().value(), served.status(), served.type(), "");
-                if (refused && world.is(Mutation.TAKES_ONE_REFUSAL_FOR_THE_WHOLE_GROUP)) {
+                if (refused && context.is(Mutation.APPLIES_ONE_REFUSAL_TO_GROUP)) {
                     reply = new RequestResult.NotDelivered("as another one");
                 }
                 refused |= reply instanceof RequestResult.NotDelivered;
                 each.heard().ended(reply, part.answer());
             }
             if (refused) {
-                world.saw(CoverageGoal.GROUP_REFUSED_IN_PART);
+                context.cover(CoverageGoal.GROUP_REFUSED_IN_PART);
             }
         }
     }

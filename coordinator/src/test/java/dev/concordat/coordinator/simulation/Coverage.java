@@ -9,13 +9,13 @@ import java.util.TreeMap;
 /** Counts how often each coverage goal and each crash point was reached. */
 final class Coverage {
 
-    private final Map<CoverageGoal, Long> sights = new EnumMap<>(CoverageGoal.class);
+    private final Map<CoverageGoal, Long> goals = new EnumMap<>(CoverageGoal.class);
     private final Map<CrashPoint, Long> crashes = new EnumMap<>(CrashPoint.class);
 
     private final TreeMap<Long, Long> drains = new TreeMap<>();
 
-    void saw(CoverageGoal sight) {
-        sights.merge(sight, 1L, Long::sum);
+    void cover(CoverageGoal goal) {
+        goals.merge(goal, 1L, Long::sum);
     }
 
     void crashed(CrashPoint point) {
@@ -23,7 +23,7 @@ final class Coverage {
     }
 
     void add(Coverage other) {
-        other.sights.forEach((sight, times) -> sights.merge(sight, times, Long::sum));
+        other.goals.forEach((goal, times) -> goals.merge(goal, times, Long::sum));
         other.drains.forEach((millis, times) -> drains.merge(millis, times, Long::sum));
         other.crashes.forEach((point, times) -> crashes.merge(point, times, Long::sum));
     }
@@ -49,9 +49,9 @@ final class Coverage {
     /** Returns the goals and crash points that were never reached. */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
-        for (CoverageGoal sight : CoverageGoal.values()) {
-            if (!sights.containsKey(sight)) {
-                missing.add(sight.name());
+        for (CoverageGoal goal : CoverageGoal.values()) {
+            if (!goals.containsKey(goal)) {
+                missing.add(goal.name());
             }
         }
         for (CrashPoint point : CrashPoint.values()) {
@@ -64,6 +64,6 @@ final class Coverage {
 
     @Override
     public String toString() {
-        return sights + "\n" + crashes + "\nin doubt after healing, in milliseconds: " + drains;
+        return goals + "\n" + crashes + "\nin doubt after healing, in milliseconds: " + drains;
     }
 }

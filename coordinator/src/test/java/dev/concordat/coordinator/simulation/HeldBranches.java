@@ -29,29 +29,29 @@ final class HeldBranches {
     /** The response to a call: the branch that the call belongs to, and the instance that holds it. */
     record Item(BranchId branch, String instance) {}
 
-    private static final class Held {
+    private static final class HeldBranch {
         final BranchKey key;
         final long deadline;
-        final Conversation talk = new Conversation();
+        final Conversation conversation = new Conversation();
         final Deque<Runnable> calls = new ArrayDeque<>();
         final Deque<Runnable> orders = new ArrayDeque<>();
-        Database.Work work;
+        PostgresModel.LocalTransaction work;
         boolean preparing;
 
-        Held(BranchKey key, long deadline, Database.Work work) {
+        HeldBranch(BranchKey key, long deadline, PostgresModel.LocalTransaction work) {
             this.key = key;
             this.deadline = deadline;
             this.work = work;
         }
     }
 
-    private final World world;
-    private final Service service;
-    private final Service.Instance instance;
-    private final Map<TransactionId, Held> all = new LinkedHashMap<>();
+    private final SimulationContext context;
+    private final SimulatedService service;
+    private final SimulatedService.Instance instance;
+    private final Map<TransactionId, HeldBranch> all = new LinkedHashMap<>();
 
-    HeldBranches(World world, Service service, Service.Instance instance) {
-        this.world = world;
+    HeldBranches(SimulationContext context, SimulatedService service, SimulatedService.Instance instance) {
+        this.context = context;
         this.service = service;
         this.instance = instance;
     }
@@ -59,7 +59,7 @@ final class HeldBranches {
     /** Returns the branches that can be continued or prepared, for the checks. */
     List<BranchKey> open() {
         List<BranchKey> open = new ArrayList<>();
-        for (Held held : all.values()) {
+        for (HeldBranch held : all.values()) {
             if (held.work.isConnected()) {
                 open.add(held.key);
             }
@@ -71,58 +71,58 @@ final class HeldBranches {
     void die() {
         all.values().forEach(held -> {
             if (held.work.isOpen()) {
-                world.saw(CoverageGoal.HELD_DIED_WITH_ITS_PROCESS);
+                context.cover(CoverageGoal.HELD_DIED_WITH_ITS_PROCESS);
             }
-            service.database.hangUp(held.work);
+            service.database.disconnect(held.work);
         });
         all.clear();
     }
 
-    void call(Service.Task task, Consumer<Service.Done> reply) {
+    void call(SimulatedService.Task task, Consumer<SimulatedService.TaskResult> reply) {
         BranchKey key = new BranchKey(task.id(), task.branch());
-        Held held = all.get(task.id());
+        HeldBranch held = all.get(task.id());
         if (held == null) {
             if (!service.database.isUp() || service.database.fence(key) != null) {
-                world.saw(CoverageGoal.LATE_WORK_REFUSED);
+                context.cover(CoverageGoal.LATE_WORK_REFUSED);
                 refuse(task, reply);
                 return;
             }
             held = begin(key, task.timeout());
         }
-        enter(held, task, new Conversation.Worker(task.branch()), reply);
+        enter(held, task, new Conversation.Call(task.branch()), reply);
     }
 
-    private Held begin(BranchKey key, long timeout) {
-        Held held = new Held(key, world.agenda.now() + timeout, service.database.begin(key));
+    private HeldBranch begin(BranchKey key, long timeout) {
+        HeldBranch held = new HeldBranch(key, context.eventQueue.now() + timeout, service.database.begin(key));
         all.put(key.transaction(), held);
-        world.checks.held(key, instance);
+        context.checks.held(key, instance);
         instance.after(timeout, () -> {
             // The entry is kept, so that a repeated call does not reopen the branch.
-            if (!world.is(Mutation.HOLDS_A_BRANCH_BEYOND_ITS_DEADLINE) && held.talk.end("its time is up")) {
-                world.saw(CoverageGoal.HELD_ENDED_BY_ITS_DEADLINE);
+            if (!context.is(Mutation.HOLDS_A_BRANCH_BEYOND_ITS_DEADLINE) && held.conversation.end("its time is up")) {
+                context.cover(CoverageGoal.HELD_ENDED_BY_ITS_DEADLINE);
                 service.database.rollBack(held.work);
             }
         });
         return held;
     }
 
-    private void enter(Held held, Service.Task task, Conversation.Worker worker, Consumer<Service.Done> reply) {
-        boolean repeats = world.is(Mutation.CARRIES_OUT_A_REPEATED_CALL);
-        Conversation.Worker known =
-                repeats ? new Conversation.Worker(task.branch().child(REPEATED + held.work.calls.size())) : worker;
-        switch (held.talk.enter(known)) {
-            case Conversation.Admission.Entered entered -> {
+    private void enter(HeldBranch held, SimulatedService.Task task, Conversation.Call call, Consumer<SimulatedService.TaskResult> reply) {
+        boolean repeats = context.is(Mutation.EXECUTES_DUPLICATE_CALL);
+        Conversation.Call known =
+                repeats ? new Conversation.Call(task.branch().child(REPEATED + held.work.calls.size())) : call;
+        switch (held.conversation.enter(known)) {
+            case Conversation.EntryResult.Entered entered -> {
                 if (!task.branch().equals(held.key.branch())) {
-                    world.saw(CoverageGoal.HELD_CALL_CONTINUED);
+                    context.cover(CoverageGoal.HELD_CALL_CONTINUED);
                 }
-                instance.after(world.between(1, 20), () -> update(held, task, known, 4, reply));
+                instance.after(context.between(1, 20), () -> update(held, task, known, 4, reply));
             }
-            case Conversation.Admission.Wait wait -> held.calls.add(() -> enter(held, task, worker, reply));
-            case Conversation.Admission.Refused refused -> {
-                boolean over = held.talk.over() != null;
-                world.saw(over ? CoverageGoal.HELD_CALL_AFTER_THE_END : CoverageGoal.HELD_CALL_REPEATED);
-                if (over && world.is(Mutation.ANSWERS_A_CALL_AFTER_THE_VOTE)) {
-                    answer(held, new BranchKey(task.id(), task.branch()), reply);
+            case Conversation.EntryResult.Wait wait -> held.calls.add(() -> enter(held, task, call, reply));
+            case Conversation.EntryResult.Refused refused -> {
+                boolean finished = held.conversation.endReason() != null;
+                context.cover(finished ? CoverageGoal.HELD_CALL_AFTER_THE_END : CoverageGoal.HELD_CALL_REPEATED);
+                if (finished && context.is(Mutation.ACCEPTS_CALL_AFTER_VOTE)) {
+                    respond(held, new BranchKey(task.id(), task.branch()), reply);
                 } else {
                     refuse(task, reply);
                 }
@@ -131,30 +131,30 @@ final class HeldBranches {
     }
 
     private void update(
-            Held held, Service.Task task, Conversation.Worker worker, int attempts, Consumer<Service.Done> reply) {
-        if (world.faults.breaksStatement()) {
+            HeldBranch held, SimulatedService.Task task, Conversation.Call call, int attempts, Consumer<SimulatedService.TaskResult> reply) {
+        if (context.faults.breaksStatement()) {
             // The connection breaks between two calls: the database rolls back, and the next statement detects that.
-            service.database.hangUp(held.work);
+            service.database.disconnect(held.work);
         }
-        boolean over = held.talk.over() != null;
-        if (world.is(Mutation.CONTINUES_ON_A_NEW_CONNECTION) && !over && !held.work.isConnected()) {
+        boolean finished = held.conversation.endReason() != null;
+        if (context.is(Mutation.CONTINUES_ON_A_NEW_CONNECTION) && !finished && !held.work.isConnected()) {
             held.work = service.database.begin(held.key);
         }
-        Database.Sql result =
-                over ? Database.Sql.UNKNOWN : service.database.update(held.work, task.account(), task.delta());
-        if (result == Database.Sql.LOCK_NOT_AVAILABLE && attempts > 0) {
-            instance.after(60, () -> update(held, task, worker, attempts - 1, reply));
+        PostgresModel.SqlResult result =
+                finished ? PostgresModel.SqlResult.UNKNOWN : service.database.update(held.work, task.account(), task.delta());
+        if (result == PostgresModel.SqlResult.LOCK_NOT_AVAILABLE && attempts > 0) {
+            instance.after(60, () -> update(held, task, call, attempts - 1, reply));
             return;
         }
-        boolean done = result == Database.Sql.DONE;
-        held.talk.leave(worker, done);
+        boolean done = result == PostgresModel.SqlResult.DONE;
+        held.conversation.leave(call, done);
         if (done) {
             BranchKey key = new BranchKey(task.id(), task.branch());
             held.work.calls.add(key);
-            answer(held, key, reply);
+            respond(held, key, reply);
         } else {
             // Rolled back to its savepoint: the writes of earlier calls remain, and this call has none.
-            world.saw(held.work.isOpen() ? CoverageGoal.LOCK_NOT_GOT : CoverageGoal.HELD_CONNECTION_LOST);
+            context.cover(held.work.isOpen() ? CoverageGoal.LOCK_NOT_ACQUIRED : CoverageGoal.HELD_CONNECTION_LOST);
             refuse(task, reply);
         }
         Runnable next = held.calls.poll();
@@ -164,16 +164,16 @@ final class HeldBranches {
         instance.crashesAt(CrashPoint.SERVICE_AFTER_HELD_CALL);
     }
 
-    private void answer(Held held, BranchKey key, Consumer<Service.Done> reply) {
-        world.checks.heldCallAnswered(held.key, key);
+    private void respond(HeldBranch held, BranchKey key, Consumer<SimulatedService.TaskResult> reply) {
+        context.checks.onHeldCallResponse(held.key, key);
         Item item = new Item(held.key.branch(), instance.id());
-        reply.accept(new Service.Done(new BranchesHeader(List.of()), 0, item));
+        reply.accept(new SimulatedService.TaskResult(new BranchesHeader(List.of()), 0, item));
     }
 
-    private void refuse(Service.Task task, Consumer<Service.Done> reply) {
+    private void refuse(SimulatedService.Task task, Consumer<SimulatedService.TaskResult> reply) {
         BranchRegistry registry = BranchRegistry.ofCall(task.branch(), service.name);
-        registry.voted(registry.openLocal(), Vote.REFUSED);
-        reply.accept(new Service.Done(registry.report(), 0, null));
+        registry.recordVote(registry.openLocal(), Vote.REFUSED);
+        reply.accept(new SimulatedService.TaskResult(registry.report(), 0, null));
     }
 
     /**
@@ -182,10 +182,10 @@ final class HeldBranches {
      * @param voted receives the held branch's vote, or null if the order must be settled from the database's state
      */
     void order(Order order, BranchKey key, Consumer<@Nullable Vote> voted) {
-        Held held = all.get(key.transaction());
+        HeldBranch held = all.get(key.transaction());
         if (held == null || !held.key.equals(key)) {
             voted.accept(
-                    world.is(Mutation.TAKES_WHAT_IT_DOES_NOT_HOLD_FOR_READ_ONLY)
+                    context.is(Mutation.TREATS_UNKNOWN_BRANCH_AS_READ_ONLY)
                                     && order == Order.PREPARE
                                     && service.database.find(key) == null
                                     && service.database.fence(key) == null
@@ -196,8 +196,8 @@ final class HeldBranches {
         } else if (order == Order.PREPARE) {
             prepare(held, voted);
         } else {
-            if (!world.is(Mutation.LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED) && held.talk.end("it is decided")) {
-                world.saw(CoverageGoal.HELD_ENDED_BY_AN_ABORT);
+            if (!context.is(Mutation.LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED) && held.conversation.end("it is decided")) {
+                context.cover(CoverageGoal.HELD_ENDED_BY_AN_ABORT);
                 service.database.rollBack(held.work);
             }
             voted.accept(null);
@@ -210,9 +210,9 @@ final class HeldBranches {
      */
     void refuse(List<BranchKey> keys) {
         for (BranchKey key : keys) {
-            Held held = all.get(key.transaction());
-            if (held != null && held.key.equals(key) && held.talk.end("another one was asked for it")) {
-                world.saw(CoverageGoal.HELD_REOPENED_AND_REFUSED);
+            HeldBranch held = all.get(key.transaction());
+            if (held != null && held.key.equals(key) && held.conversation.end("another one was asked for it")) {
+                context.cover(CoverageGoal.HELD_REOPENED_AND_REFUSED);
                 service.database.rollBack(held.work);
             }
         }
@@ -222,22 +222,22 @@ final class HeldBranches {
      * Prepares the branch. A refused branch is settled through the database, and leaves a tombstone like any other that
      * cannot be prepared.
      */
-    private void prepare(Held held, Consumer<@Nullable Vote> voted) {
-        switch (held.talk.ask()) {
-            case Conversation.Asked.Voted before ->
+    private void prepare(HeldBranch held, Consumer<@Nullable Vote> voted) {
+        switch (held.conversation.requestVote()) {
+            case Conversation.VoteAction.Voted before ->
                 voted.accept(before.vote() == Vote.READ_ONLY ? Vote.READ_ONLY : null);
-            case Conversation.Asked.RollBack lost -> {
+            case Conversation.VoteAction.RollBack lost -> {
                 service.database.rollBack(held.work);
-                held.talk.voted(Vote.REFUSED);
+                held.conversation.recordVote(Vote.REFUSED);
                 voted.accept(null);
             }
-            case Conversation.Asked.Prepare prepare -> {
+            case Conversation.VoteAction.Prepare prepare -> {
                 held.preparing = true;
                 instance.vote(held.work, held.deadline, vote -> {
                     held.preparing = false;
-                    held.talk.voted(vote);
+                    held.conversation.recordVote(vote);
                     if (vote == Vote.PREPARED) {
-                        world.saw(CoverageGoal.HELD_PREPARED);
+                        context.cover(CoverageGoal.HELD_PREPARED);
                     }
                     voted.accept(vote == Vote.REFUSED ? null : vote);
                     List.copyOf(held.orders).forEach(Runnable::run);

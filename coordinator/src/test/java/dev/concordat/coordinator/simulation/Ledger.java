@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.transaction.Violated;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.TransactionId;
 import java.util.LinkedHashMap;
@@ -20,10 +20,10 @@ import java.util.function.Predicate;
 final class Ledger {
 
     /** The posting of one branch. */
-    record Leg(int database, int account, long amount) {}
+    record Posting(int database, int account, long amount) {}
 
     private final int accounts;
-    private final Map<BranchKey, Leg> legs = new LinkedHashMap<>();
+    private final Map<BranchKey, Posting> postings = new LinkedHashMap<>();
     private final Set<BranchKey> committed = new LinkedHashSet<>();
     private final Map<TransactionId, Map<BranchKey, Set<BranchKey>>> audits = new TreeMap<>();
 
@@ -37,14 +37,14 @@ final class Ledger {
     }
 
     /** Records a posting requested from a branch, possibly again. */
-    void asked(BranchKey key, Leg leg) {
-        if (leg.amount() != 0) {
-            legs.put(key, leg);
+    void recordRequest(BranchKey key, Posting posting) {
+        if (posting.amount() != 0) {
+            postings.put(key, posting);
         }
     }
 
     void committed(BranchKey key) {
-        if (legs.containsKey(key)) {
+        if (postings.containsKey(key)) {
             committed.add(key);
         }
     }
@@ -53,7 +53,7 @@ final class Ledger {
     void read(BranchKey key, int database) {
         Set<BranchKey> seen = new LinkedHashSet<>();
         for (BranchKey booked : committed) {
-            if (leg(booked).database() == database) {
+            if (posting(booked).database() == database) {
                 seen.add(booked);
             }
         }
@@ -71,27 +71,27 @@ final class Ledger {
         Set<BranchKey> seen = new LinkedHashSet<>();
         reads.values().forEach(seen::addAll);
         require(
-                sum == Database.INITIAL * Network.SERVICES * accounts + sum(seen),
+                sum == PostgresModel.INITIAL * Network.SERVICES * accounts + sum(seen),
                 "S17: an audit through the protocol has read " + sum);
-        transactions(seen).forEach(each -> whole(each, seen, wasLost, "S17: an audit has read a part of "));
+        transactions(seen).forEach(each -> checkAtomic(each, seen, wasLost, "S17: an audit has read a part of "));
     }
 
     /** Checks the balances once the simulation is quiescent. */
-    void settled(List<Database> databases, Predicate<BranchKey> wasLost) {
-        for (Database database : databases) {
+    void settled(List<PostgresModel> databases, Predicate<BranchKey> wasLost) {
+        for (PostgresModel database : databases) {
             for (int account = 0; account < accounts; account++) {
-                Leg place = new Leg(database.number, account, 0);
+                Posting place = new Posting(database.number, account, 0);
                 long booked = committed.stream()
-                        .map(this::leg)
-                        .filter(leg -> leg.database() == place.database() && leg.account() == place.account())
-                        .mapToLong(Leg::amount)
+                        .map(this::posting)
+                        .filter(posting -> posting.database() == place.database() && posting.account() == place.account())
+                        .mapToLong(Posting::amount)
                         .sum();
                 require(
-                        database.balance(account) == Database.INITIAL + booked,
+                        database.balance(account) == PostgresModel.INITIAL + booked,
                         "S16: the balance is " + database.balance(account) + ", booked is " + booked + ": " + place);
             }
         }
-        transactions(committed).forEach(each -> whole(each, committed, wasLost, "S16: committed is a part of "));
+        transactions(committed).forEach(each -> checkAtomic(each, committed, wasLost, "S16: committed is a part of "));
     }
 
     private Set<TransactionId> transactions(Set<BranchKey> some) {
@@ -101,9 +101,9 @@ final class Ledger {
     }
 
     /** Checks that all legs are present and sum to zero. */
-    private void whole(TransactionId id, Set<BranchKey> found, Predicate<BranchKey> wasLost, String otherwise) {
+    private void checkAtomic(TransactionId id, Set<BranchKey> found, Predicate<BranchKey> wasLost, String otherwise) {
         Set<BranchKey> all = new LinkedHashSet<>();
-        legs.keySet().forEach(key -> {
+        postings.keySet().forEach(key -> {
             if (key.transaction().equals(id)) {
                 all.add(key);
                 require(found.contains(key) || wasLost.test(key), otherwise + id + ", without " + key);
@@ -113,16 +113,16 @@ final class Ledger {
     }
 
     private long sum(Set<BranchKey> some) {
-        return some.stream().mapToLong(key -> leg(key).amount()).sum();
+        return some.stream().mapToLong(key -> posting(key).amount()).sum();
     }
 
-    private Leg leg(BranchKey key) {
-        return Objects.requireNonNull(legs.get(key));
+    private Posting posting(BranchKey key) {
+        return Objects.requireNonNull(postings.get(key));
     }
 
     private static void require(boolean holds, String property) {
         if (!holds) {
-            throw new Violated(property);
+            throw new PropertyViolation(property);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.transaction.Core;
+import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.coordinator.transaction.LockMutant;
 import dev.concordat.coordinator.transaction.Mutant;
 import org.jspecify.annotations.Nullable;
@@ -8,87 +8,87 @@ import org.jspecify.annotations.Nullable;
 /** Deliberate bugs in the log, a node, a participant or a caller. The simulation must detect each of them. */
 enum Mutation {
     // The log.
-    ANSWERS_BEFORE_A_MAJORITY_HAS_IT("S9"),
+    RESPONDS_BEFORE_QUORUM("S9"),
     DEPOSED_LEADER_APPLIES_ALONE("S18"),
     FOLLOWER_APPLIES_OUT_OF_ORDER("S18"),
     RESTART_SKIPS_AN_ENTRY("S18"),
     FOLLOWER_NEVER_CATCHES_UP("L10"),
     READS_ARE_STALE("S14"),
-    REFUSES_WHAT_IT_HAS_APPENDED("S23"),
+    REFUSES_APPENDED_ENTRY("S23"),
     // A node.
-    KEEPS_WHAT_NOBODY_WAITS_FOR("L6"),
-    FORGETS_WHAT_WAS_LEFT_OPEN("S23"),
-    ANSWERS_FROM_THE_REHEARSAL("S3, S5, S23"),
-    ANSWERS_AN_INQUIRY_WHOEVER_ASKS("S9"),
+    LEAKS_ABANDONED_APPENDS("L6"),
+    FORGETS_INDETERMINATE_APPEND("S23"),
+    RESPONDS_FROM_DRY_RUN("S3, S5, S23"),
+    IGNORES_INQUIRING_PARTICIPANT("S9"),
     ABORTS_WITHOUT_AN_ENTRY("S23"),
     PRESUMES_ABORT_WITHOUT_AN_ENTRY("S9"),
-    COUNTS_SILENCE_AS_YES("S3"),
-    NEVER_LOOKS_AT_DEADLINES("L1"),
-    FORGETS_WHAT_WAS_OUTSTANDING("L2"),
-    TAKES_SILENCE_FOR_DONE("S6"),
-    TAKES_RETRY_FOR_DONE("S6"),
-    TAKES_HAZARD_FOR_DONE("S6"),
-    DELIVERS_WHAT_IS_ONLY_PROPOSED("S13"),
+    TREATS_TIMEOUT_AS_YES("S3"),
+    NEVER_CHECKS_DEADLINES("L1"),
+    DROPS_OUTSTANDING_DELIVERIES("L2"),
+    TREATS_TIMEOUT_AS_DONE("S6"),
+    TREATS_RETRY_AS_DONE("S6"),
+    TREATS_HAZARD_AS_DONE("S6"),
+    DELIVERS_UNCOMMITTED_DECISION("S13"),
     SHOWS_THE_OTHER_DECISION("S14"),
     NEVER_REPORTS("L2"),
     RETRIES_WITHOUT_BACK_OFF("L11"),
-    ASKS_ANY_INSTANCE_FOR_A_HELD_BRANCH("R10"),
-    WAITS_FOR_AN_INSTANCE_THAT_IS_GONE("L12"),
-    TELLS_AN_ABORT_TO_ANYBODY_FIRST("L12"),
-    KEEPS_TO_AN_INSTANCE_THAT_IS_GONE("L2"),
-    ANSWERS_ALL_OF_A_GROUP_AS_THE_FIRST("S23"),
+    PREPARES_HELD_BRANCH_AT_ANY_INSTANCE("R10"),
+    WAITS_FOR_DEAD_INSTANCE("L12"),
+    SENDS_ABORT_TO_ANY_INSTANCE("L12"),
+    KEEPS_CALLING_DEAD_INSTANCE("L2"),
+    COPIES_FIRST_RESPONSE_TO_GROUP("S23"),
     // A participant.
-    TAKES_WHAT_IT_DOES_NOT_HOLD_FOR_READ_ONLY("S3"),
+    TREATS_UNKNOWN_BRANCH_AS_READ_ONLY("S3"),
     CONTINUES_ON_A_NEW_CONNECTION("S24"),
-    PREPARES_WHAT_ANOTHER_LIFE_WAS_ASKED_FOR("S24"),
-    CARRIES_OUT_A_REPEATED_CALL("S24"),
-    ANSWERS_A_CALL_AFTER_THE_VOTE("S24"),
+    PREPARES_FOR_ANOTHER_INCARNATION("S24"),
+    EXECUTES_DUPLICATE_CALL("S24"),
+    ACCEPTS_CALL_AFTER_VOTE("S24"),
     HOLDS_A_BRANCH_BEYOND_ITS_DEADLINE("L12"),
     LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED("S7"),
     PREPARES_WITHOUT_GUARD("S4"),
-    TAKES_A_LOST_PREPARE_FOR_DONE("S4"),
+    TREATS_LOST_PREPARE_AS_DONE("S4"),
     VOTES_BEFORE_PREPARING("S4"),
     LEAVES_NO_TOMBSTONE("S7"),
-    CALLS_NOT_FOUND_DONE("S6"),
-    LOOKS_AT_THE_FENCE_FIRST("S6"),
+    TREATS_NOT_FOUND_AS_DONE("S6"),
+    READS_FENCE_FIRST("S6"),
     ROLLS_BACK_AFTER_ITS_TIMEOUT("S10"),
     COMMITS_AFTER_ITS_TIMEOUT("S1"),
-    TAKES_PENDING_FOR_ABORT("S10"),
+    TREATS_PENDING_AS_ABORT("S10"),
     COMMITS_WITHOUT_PREPARING("S8"),
     NEVER_INQUIRES("L3"),
-    WORKS_AGAIN_WHEN_ASKED_AGAIN("S12"),
-    ANSWERS_DONE_BEFORE_DOING("S6"),
+    REPEATS_WORK_ON_RETRY("S12"),
+    ACKS_BEFORE_EXECUTING("S6"),
     RELEASES_LOCKS_WHEN_PREPARED("S17"),
     PREPARES_IN_SPITE_OF_A_TOMBSTONE("S11"),
     ALTERS_AN_AMOUNT("S16"),
     PURGES_WITHOUT_A_RESPONSE("S6"),
     PURGES_A_COMPLETED_COMMIT("S12"),
-    TAKES_ABORT_FOR_FORGOTTEN("S11"),
+    TREATS_ABORT_AS_FORGOTTEN("S11"),
     // A caller.
-    ASKS_AGAIN_WITHOUT_A_REST("L11"),
-    TELLS_COMMITTED_WHEN_UNKNOWN("S3, S5, S23"),
-    TELLS_ABORTED_WHEN_UNKNOWN("S23"),
-    LEAVES_A_REFUSED_BRANCH_OUT("S3, S5, S23"),
-    LEAVES_A_LOST_CALL_OUT("S3, S5, S23"),
-    TAKES_A_LATER_REFUSAL_FOR_CERTAIN("S23"),
-    TAKES_A_LOST_COMMIT_FOR_UNDECIDED("S23"),
-    TAKES_AN_UNKNOWN_OUTCOME_FOR_A_REFUSAL("S23"),
-    TAKES_ONE_REFUSAL_FOR_THE_WHOLE_GROUP("S23"),
+    CLIENT_SKIPS_BACK_OFF("L11"),
+    REPORTS_UNKNOWN_AS_COMMITTED("S3, S5, S23"),
+    REPORTS_UNKNOWN_AS_ABORTED("S23"),
+    OMITS_REFUSED_BRANCH("S3, S5, S23"),
+    OMITS_LOST_CALL("S3, S5, S23"),
+    TREATS_LATER_REFUSAL_AS_CERTAIN("S23"),
+    TREATS_LOST_COMMIT_AS_UNDECIDED("S23"),
+    TREATS_UNKNOWN_OUTCOME_AS_REFUSAL("S23"),
+    APPLIES_ONE_REFUSAL_TO_GROUP("S23"),
     // The state machine: the same mutants as in the random runs.
     FORGETS_AN_UNACKNOWLEDGED_COMMIT("R7", Mutant.FORGETS_AN_UNACKNOWLEDGED_COMMIT),
-    FORGETS_WHAT_AN_OPERATOR_RESOLVED("R7", Mutant.FORGETS_WHAT_AN_OPERATOR_RESOLVED),
+    FORGETS_RESOLVED_TRANSACTION("R7", Mutant.FORGETS_RESOLVED_TRANSACTION),
     LETS_THE_LAST_DECISION_WIN("S2", Mutant.LETS_THE_LAST_DECISION_WIN),
     ABORTS_AFTER_THE_LAST_ACKNOWLEDGEMENT("S2", Mutant.ABORTS_AFTER_THE_LAST_ACKNOWLEDGEMENT),
     COMMITS_WITHOUT_ALL_VOTES("S3", Mutant.COMMITS_WITHOUT_ALL_VOTES),
     COMMITS_AFTER_THE_DEADLINE("R5", Mutant.COMMITS_AFTER_THE_DEADLINE),
-    DECIDES_A_FORGOTTEN_IDENTIFIER_ANEW("S15", Mutant.DECIDES_A_FORGOTTEN_IDENTIFIER_ANEW),
-    ANSWERS_AN_INQUIRY_WITHOUT_AN_ENTRY("S9", Mutant.ANSWERS_AN_INQUIRY_WITHOUT_AN_ENTRY),
-    TAKES_ONE_ACKNOWLEDGEMENT_FOR_ALL("S6", Mutant.TAKES_ONE_ACKNOWLEDGEMENT_FOR_ALL),
-    TAKES_A_HAZARD_FOR_AN_ACKNOWLEDGEMENT("S6", Mutant.TAKES_A_HAZARD_FOR_AN_ACKNOWLEDGEMENT),
-    LETS_A_BRANCH_IN_AFTER_THE_DECISION("S3", Mutant.LETS_A_BRANCH_IN_AFTER_THE_DECISION),
+    DECIDES_FORGOTTEN_ID_AGAIN("S15", Mutant.DECIDES_FORGOTTEN_ID_AGAIN),
+    RESPONDS_TO_INQUIRY_WITHOUT_ENTRY("S9", Mutant.RESPONDS_TO_INQUIRY_WITHOUT_ENTRY),
+    COMPLETES_ON_FIRST_ACK("S6", Mutant.COMPLETES_ON_FIRST_ACK),
+    TREATS_HAZARD_AS_ACK("S6", Mutant.TREATS_HAZARD_AS_ACK),
+    ENLISTS_AFTER_DECISION("S3", Mutant.ENLISTS_AFTER_DECISION),
     RESOLVES_WITHOUT_AN_OPERATOR("S20", Mutant.RESOLVES_WITHOUT_AN_OPERATOR),
     DELIVERS_BEFORE_THE_DECISION("R1", Mutant.DELIVERS_BEFORE_THE_DECISION),
-    SENDS_NOBODY_THE_ABORT("S7", Mutant.SENDS_NOBODY_THE_ABORT),
+    NEVER_DELIVERS_ABORT("S7", Mutant.NEVER_DELIVERS_ABORT),
     LOSES_A_DEADLINE("S18", Mutant.LOSES_A_DEADLINE),
     RESTARTS_WITHOUT_THE_HORIZON("S18", Mutant.RESTARTS_WITHOUT_THE_HORIZON),
     RELEASES_LOCKS_AT_THE_DECISION("R11", LockMutant.RELEASES_LOCKS_AT_THE_DECISION),
@@ -96,30 +96,30 @@ enum Mutation {
     RELEASES_WITH_ANY_TOKEN("S26", LockMutant.RELEASES_WITH_ANY_TOKEN),
     LETS_A_NEW_REQUEST_PASS_THE_QUEUE("R13", LockMutant.LETS_A_NEW_REQUEST_PASS_THE_QUEUE);
 
-    private final String noticedBy;
+    private final String detectedBy;
 
     @SuppressWarnings("ImmutableEnumChecker") // always an enum constant
-    private final @Nullable Core core;
+    private final @Nullable StateMachineVariant core;
 
-    Mutation(String noticedBy) {
-        this(noticedBy, null);
+    Mutation(String detectedBy) {
+        this(detectedBy, null);
     }
 
-    Mutation(String noticedBy, @Nullable Core core) {
-        this.noticedBy = noticedBy;
+    Mutation(String detectedBy, @Nullable StateMachineVariant core) {
+        this.detectedBy = detectedBy;
         this.core = core;
     }
 
     /**
-     * Returns the property that this mutation violates, as {@link dev.concordat.coordinator.transaction.Violated} names
+     * Returns the property that this mutation violates, as {@link dev.concordat.coordinator.transaction.PropertyViolation} names
      * it.
      */
-    String noticedBy() {
-        return noticedBy;
+    String detectedBy() {
+        return detectedBy;
     }
 
     /** Returns the state machine for a simulation with this mutation. */
-    static Core coreOf(@Nullable Mutation mutation) {
-        return mutation == null || mutation.core == null ? Core.PRODUCTION : mutation.core;
+    static StateMachineVariant coreOf(@Nullable Mutation mutation) {
+        return mutation == null || mutation.core == null ? StateMachineVariant.PRODUCTION : mutation.core;
     }
 }

@@ -10,15 +10,15 @@ final class Network {
     static final int NODES = 3;
     static final int SERVICES = 2;
     static final int CALLERS = NODES + SERVICES;
-    static final int PLACES = CALLERS + 1;
+    static final int LOCATIONS = CALLERS + 1;
 
     private static final long CONNECT_TIMEOUT = 700;
 
-    private final World world;
-    private final boolean[][] cut = new boolean[PLACES][PLACES];
+    private final SimulationContext context;
+    private final boolean[][] cut = new boolean[LOCATIONS][LOCATIONS];
 
-    Network(World world) {
-        this.world = world;
+    Network(SimulationContext context) {
+        this.context = context;
     }
 
     static int service(int number) {
@@ -45,58 +45,58 @@ final class Network {
 
     /** Sends one message, which may be lost. Only calls are duplicated, at the receiver. */
     void send(int from, int to, Runnable arrival) {
-        if (cut[from][to] || world.faults.losesMessage()) {
-            world.saw(CoverageGoal.MESSAGE_LOST);
+        if (cut[from][to] || context.faults.losesMessage()) {
+            context.cover(CoverageGoal.MESSAGE_LOST);
             return;
         }
-        long delay = world.faults.delay();
+        long delay = context.faults.delay();
         if (delay > 1_000) {
-            world.saw(CoverageGoal.MESSAGE_LATE);
+            context.cover(CoverageGoal.MESSAGE_LATE);
         }
-        world.agenda.after(delay, () -> {
-            world.trace.mark(from * 8L + to);
+        context.eventQueue.after(delay, () -> {
+            context.trace.mark(from * 8L + to);
             arrival.run();
         });
     }
 
     /** Receives the result of a call. */
-    interface Caller<T> {
-        void answered(T answer);
+    interface CallListener<T> {
+        void onResponse(T response);
 
         /** The call did not arrive: nothing listens at the address, or there is no route. */
-        void refused();
+        void onRefused();
 
         /** No response arrived in time. */
-        void silence();
+        void onTimeout();
 
         /** Returns whether the call may be executed twice. */
-        default boolean mayBeDoubled() {
+        default boolean mayBeDuplicated() {
             return true;
         }
     }
 
     /** Makes a call over the network. The caller receives exactly one result. */
     <T> void call(
-            int from, int to, BooleanSupplier isUp, long timeout, Consumer<Consumer<T>> server, Caller<T> caller) {
-        world.checks.pace().called(world.agenda.now());
-        if (world.oneIn(4) && isOutOfReach(from, to)) {
+            int from, int to, BooleanSupplier isUp, long timeout, Consumer<Consumer<T>> server, CallListener<T> caller) {
+        context.checks.callRate().recordCall(context.eventQueue.now());
+        if (context.oneIn(4) && isUnreachable(from, to)) {
             // There is no pooled connection and none can be opened, so the request is never sent.
-            world.saw(CoverageGoal.NO_CONNECTION);
-            world.agenda.after(
-                    Math.min(timeout, CONNECT_TIMEOUT), timeout <= CONNECT_TIMEOUT ? caller::silence : caller::refused);
+            context.cover(CoverageGoal.NO_CONNECTION);
+            context.eventQueue.after(
+                    Math.min(timeout, CONNECT_TIMEOUT), timeout <= CONNECT_TIMEOUT ? caller::onTimeout : caller::onRefused);
             return;
         }
-        boolean[] over = new boolean[1];
+        boolean[] done = new boolean[1];
         send(from, to, () -> {
             if (!isUp.getAsBoolean()) {
-                send(to, from, () -> end(over, caller::refused));
+                send(to, from, () -> end(done, caller::onRefused));
                 return;
             }
-            Consumer<T> reply = answer -> send(to, from, () -> end(over, () -> caller.answered(answer)));
-            if (caller.mayBeDoubled() && world.faults.doublesMessage()) {
+            Consumer<T> reply = response -> send(to, from, () -> end(done, () -> caller.onResponse(response)));
+            if (caller.mayBeDuplicated() && context.faults.doublesMessage()) {
                 // Only a request that has arrived is duplicated: a refused connection never delivers later.
-                world.saw(CoverageGoal.MESSAGE_DOUBLED);
-                world.agenda.after(world.faults.delay(), () -> {
+                context.cover(CoverageGoal.MESSAGE_DUPLICATED);
+                context.eventQueue.after(context.faults.delay(), () -> {
                     if (isUp.getAsBoolean()) {
                         server.accept(reply);
                     }
@@ -104,16 +104,16 @@ final class Network {
             }
             server.accept(reply);
         });
-        world.agenda.after(timeout, () -> end(over, caller::silence));
+        context.eventQueue.after(timeout, () -> end(done, caller::onTimeout));
     }
 
-    private boolean isOutOfReach(int from, int to) {
-        return !isJoined(from, to) || world.faults.losesMessage();
+    private boolean isUnreachable(int from, int to) {
+        return !isJoined(from, to) || context.faults.losesMessage();
     }
 
-    private static void end(boolean[] over, Runnable how) {
-        if (!over[0]) {
-            over[0] = true;
+    private static void end(boolean[] done, Runnable how) {
+        if (!done[0]) {
+            done[0] = true;
             how.run();
         }
     }

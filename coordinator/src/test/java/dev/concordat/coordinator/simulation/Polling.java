@@ -34,43 +34,43 @@ final class Polling {
     private static final long PAUSE = 50;
     private static final int SLOTS = 3;
 
-    private final World world;
+    private final SimulationContext context;
     private final Map<String, Poller> pollers = new TreeMap<>();
     private final List<Map<String, SteppedChannel>> channels = new ArrayList<>();
     private final Set<String> received = new HashSet<>();
     private int orders;
 
-    Polling(World world) {
-        this.world = world;
+    Polling(SimulationContext context) {
+        this.context = context;
         for (int i = 0; i < Network.NODES; i++) {
             channels.add(new TreeMap<>());
         }
     }
 
     /** The node stopped leading or died. */
-    void close(Node node) {
+    void close(SimulatedNode node) {
         channels.get(node.number).values().forEach(SteppedChannel::close);
         channels.get(node.number).clear();
     }
 
-    private SteppedChannel channel(Node leader, Service.Instance instance) {
+    private SteppedChannel channel(SimulatedNode leader, SimulatedService.Instance instance) {
         return channels.get(leader.number).computeIfAbsent(instance.url(), url -> new SteppedChannel(leader));
     }
 
     /** Two nodes may believe that they lead; either can be chosen. */
-    private @Nullable Node anyLeader() {
-        List<Node> ready = Arrays.stream(world.nodes).filter(Node::isReady).toList();
-        return ready.isEmpty() ? null : ready.get(world.random.nextInt(ready.size()));
+    private @Nullable SimulatedNode anyLeader() {
+        List<SimulatedNode> ready = Arrays.stream(context.nodes).filter(SimulatedNode::isReady).toList();
+        return ready.isEmpty() ? null : ready.get(context.random.nextInt(ready.size()));
     }
 
     void post(
-            Node from,
-            Service.Instance to,
-            @Nullable String meant,
+            SimulatedNode from,
+            SimulatedService.Instance to,
+            @Nullable String targetInstance,
             Verb verb,
             List<BranchKey> keys,
-            long bound,
-            Consumer<CallResult> then) {
+            long limit,
+            Consumer<CallResult> callback) {
         PollOrder order = new PollOrder(
                 "o" + orders++,
                 verb.name(),
@@ -79,36 +79,36 @@ final class Polling {
                         .map(key -> new BranchCall(
                                 key.transaction().value(), key.branch().value()))
                         .toList(),
-                meant);
-        world.checks.pace().called(world.agenda.now());
+                targetInstance);
+        context.checks.callRate().recordCall(context.eventQueue.now());
         CompletableFuture<CallResult> result = new CompletableFuture<>();
-        var unused = result.thenAccept(then);
+        var unused = result.thenAccept(callback);
         CallResult noLeader = new CallResult.NotCalled("no leader could be reached");
-        Node leader = from.isReady() ? from : anyLeader();
+        SimulatedNode leader = from.isReady() ? from : anyLeader();
         if (leader == null) {
-            world.agenda.after(1, () -> result.complete(noLeader));
+            context.eventQueue.after(1, () -> result.complete(noLeader));
         } else if (leader.equals(from)) {
-            deliver(leader, to, order, bound, result::complete);
+            deliver(leader, to, order, limit, result::complete);
         } else {
-            world.agenda.after(bound + MARGIN, () -> result.complete(noLeader));
-            world.network.send(from.number, leader.number, () -> {
+            context.eventQueue.after(limit + MARGIN, () -> result.complete(noLeader));
+            context.network.send(from.number, leader.number, () -> {
                 if (leader.isReady()) {
                     deliver(
                             leader,
                             to,
                             order,
-                            bound,
-                            ended -> world.network.send(leader.number, from.number, () -> result.complete(ended)));
+                            limit,
+                            ended -> context.network.send(leader.number, from.number, () -> result.complete(ended)));
                 }
             });
         }
     }
 
-    private void deliver(Node leader, Service.Instance to, PollOrder order, long bound, Consumer<CallResult> then) {
+    private void deliver(SimulatedNode leader, SimulatedService.Instance to, PollOrder order, long limit, Consumer<CallResult> callback) {
         SteppedChannel channel = channel(leader, to);
-        channel.deliver(order, Duration.ofMillis(bound), then);
+        channel.deliver(order, Duration.ofMillis(limit), callback);
         if (to.isUp()) {
-            pollers.computeIfAbsent(to.url(), url -> new Poller(to)).wake(bound);
+            pollers.computeIfAbsent(to.url(), url -> new Poller(to)).wake(limit);
         } else {
             // The order went to the poll that the instance had open when it died.
             channel.disconnected(order.id());
@@ -117,17 +117,17 @@ final class Polling {
 
     /** The slots of one instance. Its events die with the process, which frees the slots. */
     private final class Poller {
-        private final Service.Instance instance;
+        private final SimulatedService.Instance instance;
         private final boolean[] used = new boolean[SLOTS];
         private final int[] generation = new int[SLOTS];
         private long wantedUntil;
 
-        Poller(Service.Instance instance) {
+        Poller(SimulatedService.Instance instance) {
             this.instance = instance;
         }
 
-        void wake(long bound) {
-            wantedUntil = Math.max(wantedUntil, world.agenda.now() + bound);
+        void wake(long limit) {
+            wantedUntil = Math.max(wantedUntil, context.eventQueue.now() + limit);
             for (int slot = 0; slot < SLOTS; slot++) {
                 if (!used[slot]) {
                     poll(request(slot, null, null));
@@ -145,36 +145,36 @@ final class Polling {
 
         private void poll(PollRequest request) {
             int slot = request.slot();
-            int mine = ++generation[slot];
-            if (world.agenda.now() > wantedUntil) {
+            int ownGeneration = ++generation[slot];
+            if (context.eventQueue.now() > wantedUntil) {
                 used[slot] = false;
                 return;
             }
             used[slot] = true;
-            Node leader = anyLeader();
+            SimulatedNode leader = anyLeader();
             instance.after(leader == null ? PAUSE : TIMEOUT.toMillis() + MARGIN, () -> {
-                if (generation[slot] == mine) {
+                if (generation[slot] == ownGeneration) {
                     poll(request);
                 }
             });
             if (leader != null) {
-                Runnable arrival = () -> arrive(leader, request, mine);
-                world.network.send(instance.place(), leader.number, arrival);
-                if (world.faults.doublesMessage()) {
-                    world.network.send(instance.place(), leader.number, arrival);
+                Runnable arrival = () -> arrive(leader, request, ownGeneration);
+                context.network.send(instance.place(), leader.number, arrival);
+                if (context.faults.doublesMessage()) {
+                    context.network.send(instance.place(), leader.number, arrival);
                 }
             }
         }
 
-        private void arrive(Node leader, PollRequest request, int mine) {
+        private void arrive(SimulatedNode leader, PollRequest request, int ownGeneration) {
             if (!leader.isReady()) {
                 return;
             }
             SteppedChannel channel = channel(leader, instance);
             channel.poll(request, response -> {
                 if (instance.isUp()) {
-                    world.network.send(
-                            leader.number, instance.place(), () -> receive(request.slot(), mine, response.order()));
+                    context.network.send(
+                            leader.number, instance.place(), () -> receive(request.slot(), ownGeneration, response.order()));
                 } else {
                     channel.disconnected(
                             response.order() == null ? null : response.order().id());
@@ -182,8 +182,8 @@ final class Polling {
             });
         }
 
-        private void receive(int slot, int mine, @Nullable PollOrder order) {
-            if (!instance.isUp() || generation[slot] != mine || !used[slot]) {
+        private void receive(int slot, int ownGeneration, @Nullable PollOrder order) {
+            if (!instance.isUp() || generation[slot] != ownGeneration || !used[slot]) {
                 return;
             }
             if (order == null) {
@@ -191,11 +191,11 @@ final class Polling {
                 return;
             }
             generation[slot]++;
-            world.saw(received.add(order.id()) ? CoverageGoal.ORDER_POLLED : CoverageGoal.ORDER_POLLED_AGAIN);
+            context.cover(received.add(order.id()) ? CoverageGoal.ORDER_POLLED : CoverageGoal.ORDER_POLLED_AGAIN);
             List<BranchKey> keys = order.branches().stream()
                     .map(call -> new BranchKey(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
                     .toList();
-            instance.carryOut(
+            instance.execute(
                     Verb.valueOf(order.action()),
                     order.instance(),
                     keys,
@@ -204,7 +204,7 @@ final class Polling {
     }
 
     /** The process died. */
-    void died(Service.Instance instance) {
+    void died(SimulatedService.Instance instance) {
         Poller poller = pollers.get(instance.url());
         if (poller != null) {
             poller.died();

@@ -26,29 +26,29 @@ final class Purger {
 
     private static final long BUDGET = 2_000;
 
-    private final World world;
-    private final Service service;
+    private final SimulationContext context;
+    private final SimulatedService service;
     private final PurgeRule rule;
-    private final Map<BranchKey, Service.Task> requests = new LinkedHashMap<>();
+    private final Map<BranchKey, SimulatedService.Task> requests = new LinkedHashMap<>();
 
-    Purger(World world, Service service, Gid.Owner owner) {
-        this.world = world;
+    Purger(SimulationContext context, SimulatedService service, Gid.Owner owner) {
+        this.context = context;
         this.service = service;
         this.rule = new PurgeRule(owner, Duration.ofSeconds(1), Duration.ofSeconds(5));
     }
 
     /** Records a request, to deliver it again later. */
-    void received(Service.Task task) {
+    void received(SimulatedService.Task task) {
         BranchKey key = new BranchKey(task.id(), task.branch());
-        if (isActive() && !task.nested() && !task.audits() && !world.checks.wasPurged(key)) {
+        if (isActive() && !task.nested() && !task.audits() && !context.checks.wasPurged(key)) {
             requests.put(key, task);
         }
     }
 
     /** Runs on this instance until it crashes. */
-    void schedule(Service.Instance instance) {
+    void schedule(SimulatedService.Instance instance) {
         if (isActive()) {
-            instance.after(world.between(4_000, 9_000), () -> {
+            instance.after(context.between(4_000, 9_000), () -> {
                 purge(instance);
                 schedule(instance);
             });
@@ -56,10 +56,10 @@ final class Purger {
     }
 
     private boolean isActive() {
-        return world.agenda.now() < world.purgesUntil;
+        return context.eventQueue.now() < context.purgesUntil;
     }
 
-    private void purge(Service.Instance instance) {
+    private void purge(SimulatedService.Instance instance) {
         List<PurgeRule.Row> rows = service.database.fenceRows();
         List<BranchInquiry> inquiries = rule.inquiries(rows).stream()
                 .map(inquiry -> new BranchInquiry(
@@ -71,16 +71,16 @@ final class Purger {
         if (inquiries.isEmpty() || !service.database.isUp()) {
             return;
         }
-        CoordinatorState[] applied = {world.first};
-        Consumer<Exchange.Result<List<Outcome>>> then =
+        CoordinatorState[] applied = {context.first};
+        Consumer<RetryingRequest.Result<List<Outcome>>> callback =
                 result -> delete(rule.purgeable(rows, response(inquiries, result.value(), applied[0])), rows);
-        instance.ask(
-                (node, reply) -> node.outcomes(inquiries, answer -> {
+        instance.send(
+                (node, reply) -> node.outcomes(inquiries, response -> {
                     applied[0] = node.log().applied();
-                    reply.accept(answer);
+                    reply.accept(response);
                 }),
                 BUDGET,
-                then);
+                callback);
     }
 
     /** Returns the response that {@code OutcomeController} would send. */
@@ -88,8 +88,8 @@ final class Purger {
             List<BranchInquiry> inquiries, @Nullable List<Outcome> outcomes, CoordinatorState state) {
         List<BranchOutcome> response = new ArrayList<>();
         if (outcomes == null) {
-            world.saw(CoverageGoal.PURGE_UNANSWERED);
-            if (!world.is(Mutation.PURGES_WITHOUT_A_RESPONSE)) {
+            context.cover(CoverageGoal.PURGE_WITHOUT_RESPONSE);
+            if (!context.is(Mutation.PURGES_WITHOUT_A_RESPONSE)) {
                 return response;
             }
         }
@@ -107,22 +107,22 @@ final class Purger {
     }
 
     private boolean isForgotten(TransactionId id, Outcome outcome, CoordinatorState state) {
-        if (outcome == Outcome.COMMIT && world.is(Mutation.PURGES_A_COMPLETED_COMMIT)) {
+        if (outcome == Outcome.COMMIT && context.is(Mutation.PURGES_A_COMPLETED_COMMIT)) {
             return service.database.fenceRows().stream()
                             .noneMatch(row -> row.key().transaction().equals(id) && row.kind() == FenceKind.TOMBSTONE)
                     && !state.table().unfinished().contains(id);
         }
-        return outcome == Outcome.ABORT && (state.isForgotten(id) || world.is(Mutation.TAKES_ABORT_FOR_FORGOTTEN));
+        return outcome == Outcome.ABORT && (state.isForgotten(id) || context.is(Mutation.TREATS_ABORT_AS_FORGOTTEN));
     }
 
     private void delete(List<BranchKey> keys, List<PurgeRule.Row> read) {
         for (PurgeRule.Row row : read) {
             if (keys.contains(row.key()) && isActive() && service.database.purge(row.key(), rule.retention())) {
-                world.saw(row.kind() == FenceKind.WORK ? CoverageGoal.WORK_ROW_PURGED : CoverageGoal.TOMBSTONE_PURGED);
-                Service.Task request = requests.remove(row.key());
+                context.cover(row.kind() == FenceKind.WORK ? CoverageGoal.WORK_ROW_PURGED : CoverageGoal.TOMBSTONE_PURGED);
+                SimulatedService.Task request = requests.remove(row.key());
                 if (request != null) {
-                    Service.Instance target = service.anyInstance();
-                    target.after(world.between(1, 2_000), () -> target.work(request, done -> {}));
+                    SimulatedService.Instance target = service.anyInstance();
+                    target.after(context.between(1, 2_000), () -> target.work(request, done -> {}));
                 }
             }
         }

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Core;
+import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
@@ -26,25 +26,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One cluster of a {@link ClusterWorld}. While it is down it handles nothing, and it keeps its state. */
+/** One cluster of a {@link MultiClusterSimulation}. While it is down it handles nothing, and it keeps its state. */
 final class SimulatedCluster {
 
-    private final ClusterWorld world;
+    private final MultiClusterSimulation context;
     private final String id;
     private CoordinatorState state = CoordinatorState.empty();
     private long downUntil;
 
-    SimulatedCluster(ClusterWorld world, String id) {
-        this.world = world;
+    SimulatedCluster(MultiClusterSimulation context, String id) {
+        this.context = context;
         this.id = id;
     }
 
     void kill(long millis) {
-        downUntil = world.agenda.now() + millis;
+        downUntil = context.eventQueue.now() + millis;
     }
 
     boolean isUp() {
-        return world.agenda.now() >= downUntil;
+        return context.eventQueue.now() >= downUntil;
     }
 
     boolean isFinished() {
@@ -93,16 +93,16 @@ final class SimulatedCluster {
     }
 
     private <T> void request(Supplier<T> handler, Consumer<T> response) {
-        world.send(() -> {
+        context.send(() -> {
             if (isUp()) {
                 T result = handler.get();
-                world.send(() -> response.accept(result));
+                context.send(() -> response.accept(result));
             }
         });
     }
 
     private Reply apply(Command command) {
-        Transition transition = Core.PRODUCTION.apply(state, command, new LogTime(World.START + world.agenda.now()));
+        Transition transition = StateMachineVariant.PRODUCTION.apply(state, command, new LogTime(SimulationContext.START + context.eventQueue.now()));
         state = transition.state();
         for (Effect effect : transition.effects()) {
             if (effect instanceof Effect.Deliver deliver) {
@@ -117,11 +117,11 @@ final class SimulatedCluster {
         if (acknowledged.get()) {
             return;
         }
-        world.agenda.after(world.random.nextLong(500, 5_000), () -> deliver(delivery, acknowledged));
+        context.eventQueue.after(context.random.nextLong(500, 5_000), () -> deliver(delivery, acknowledged));
         Order order = delivery.decision() == Decision.COMMIT ? Order.COMMIT : Order.ABORT;
         if (isUp()) {
-            world.send(() -> {
-                if (world.service(delivery.participant())
+            context.send(() -> {
+                if (context.service(delivery.participant())
                         .receive(id, order, delivery.transaction(), delivery.branch())) {
                     request(
                             () -> apply(new Command.Acknowledge(delivery.transaction(), delivery.branch())),

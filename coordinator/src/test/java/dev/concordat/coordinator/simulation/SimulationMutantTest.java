@@ -2,7 +2,7 @@ package dev.concordat.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.transaction.Violated;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,14 +30,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationMutantTest {
 
-    private static final int MOST_SEEDS = 100_000;
+    private static final int MAX_SEEDS = 100_000;
     private static final Path DOCUMENT = Path.of("..", "docs", "testing.md");
     private static final Pattern ROW = Pattern.compile("\\| `([A-Z_]+)` \\| (\\d+) \\| (.+) \\|");
 
     private static final Map<String, Row> TABLE = table();
     private static final boolean SEARCH = Boolean.getBoolean("simulation.search") || Boolean.getBoolean("soak");
 
-    private record Row(int seed, String noticedBy) {}
+    private record Row(int seed, String detectedBy) {}
 
     private static Map<String, Row> table() {
         Map<String, Row> table = new TreeMap<>();
@@ -60,52 +60,52 @@ class SimulationMutantTest {
     void simulationDetectsTheMutation(Mutation mutation) {
         Map<String, Integer> others = new TreeMap<>();
         Row row = TABLE.get(mutation.name());
-        if (!SEARCH && row != null && isNoticed(mutation, row.seed(), others)) {
+        if (!SEARCH && row != null && isDetected(mutation, row.seed(), others)) {
             return;
         }
 
-        Integer noticed = search(mutation, others);
-        String found = "| `" + mutation + "` | " + noticed + " | " + mutation.noticedBy() + " |";
+        Integer detected = search(mutation, others);
+        String found = "| `" + mutation + "` | " + detected + " | " + mutation.detectedBy() + " |";
         System.out.println(found + (others.isEmpty() ? "" : " noticed before by " + others));
 
-        assertThat(noticed)
-                .as(mutation + " survives " + MOST_SEEDS + " seeds, but for " + others)
+        assertThat(detected)
+                .as(mutation + " survives " + MAX_SEEDS + " seeds, but for " + others)
                 .isNotNull();
         assertThat(SEARCH).as("docs/testing.md is out of date: " + found).isTrue();
     }
 
     @Test
     void documentedSeedsAreWithinTheSearchRange() {
-        assertThat(TABLE.values()).allMatch(row -> row.seed() < MOST_SEEDS);
+        assertThat(TABLE.values()).allMatch(row -> row.seed() < MAX_SEEDS);
     }
 
     @Test
     void tableNamesThePropertyThatDetectsEachMutation() {
         Map<String, String> table = new TreeMap<>();
-        TABLE.forEach((mutation, row) -> table.put(mutation, row.noticedBy()));
+        TABLE.forEach((mutation, row) -> table.put(mutation, row.detectedBy()));
         Map<String, String> pinned = new TreeMap<>();
         for (Mutation mutation : Mutation.values()) {
-            pinned.put(mutation.name(), mutation.noticedBy());
+            pinned.put(mutation.name(), mutation.detectedBy());
         }
 
         assertThat(table).isEqualTo(pinned);
     }
 
     private static @Nullable Integer search(Mutation mutation, Map<String, Integer> others) {
-        for (int seed = 0; seed < MOST_SEEDS; seed++) {
-            if (isNoticed(mutation, seed, others)) {
+        for (int seed = 0; seed < MAX_SEEDS; seed++) {
+            if (isDetected(mutation, seed, others)) {
                 return seed;
             }
         }
         return null;
     }
 
-    private static boolean isNoticed(Mutation mutation, int seed, Map<String, Integer> others) {
+    private static boolean isDetected(Mutation mutation, int seed, Map<String, Integer> others) {
         try {
             Simulation.run(seed, mutation, new Coverage());
             return false;
-        } catch (Violated violation) {
-            boolean pinned = violation.property().equals(mutation.noticedBy());
+        } catch (PropertyViolation violation) {
+            boolean pinned = violation.property().equals(mutation.detectedBy());
             if (!pinned) {
                 others.putIfAbsent(violation.property(), seed);
             }

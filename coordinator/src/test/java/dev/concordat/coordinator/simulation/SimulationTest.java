@@ -20,9 +20,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class SimulationTest {
 
     /** The number of seeds in CI. With fewer, even common coverage goals may be missed. */
-    private static final int USUAL = 2_000;
+    private static final int DEFAULT_SEEDS = 2_000;
 
-    /** From this seed on, {@link #USUAL} seeds reach every goal; elsewhere the rarest may take ten times as many. */
+    /** From this seed on, {@link #DEFAULT_SEEDS} seeds reach every goal; elsewhere the rarest may take ten times as many. */
     private static final int FIRST = 1_000;
 
     /** This many seeds reach every goal, however rare. */
@@ -39,21 +39,21 @@ class SimulationTest {
             System.out.println("seed " + seed + ": " + Simulation.run(seed, new Coverage()));
             return;
         }
-        int seeds = Integer.getInteger("simulation.seeds", USUAL);
+        int seeds = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS);
         long first = Long.getLong("simulation.first", FIRST);
         long begin = System.nanoTime();
-        Coverage coverage = campaign(first, seeds);
+        Coverage coverage = runSeeds(first, seeds);
         // Negative seeds deliver by polling instead of callbacks.
-        coverage.add(campaign(-first - seeds / POLLING_SHARE, seeds / POLLING_SHARE));
+        coverage.add(runSeeds(-first - seeds / POLLING_SHARE, seeds / POLLING_SHARE));
         // A missing goal is either rare or unreachable. Run more seeds to find out, up to the number that has always
         // sufficed.
-        for (; seeds >= USUAL && seeds < ENOUGH && !coverage.missing().isEmpty(); seeds += STEP) {
+        for (; seeds >= DEFAULT_SEEDS && seeds < ENOUGH && !coverage.missing().isEmpty(); seeds += STEP) {
             System.out.println("after " + seeds + " seeds not come upon yet: " + coverage.missing());
-            coverage.add(campaign(first + seeds, STEP));
+            coverage.add(runSeeds(first + seeds, STEP));
         }
         System.out.println("seeds " + first + " to " + (first + seeds - 1) + " in "
                 + (System.nanoTime() - begin) / 1_000_000 + " ms\n" + coverage);
-        if (seeds >= USUAL) {
+        if (seeds >= DEFAULT_SEEDS) {
             assertThat(coverage.missing()).as("what a campaign must come upon").isEmpty();
             assertThat(coverage.drainOfMost())
                     .as("L2: milliseconds in doubt after healing")
@@ -61,7 +61,7 @@ class SimulationTest {
         }
     }
 
-    private static Coverage campaign(long first, int seeds) throws InterruptedException {
+    private static Coverage runSeeds(long first, int seeds) throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         AtomicInteger ended = new AtomicInteger();
         AtomicReference<@Nullable Throwable> violation = new AtomicReference<>();
@@ -69,17 +69,17 @@ class SimulationTest {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < Integer.getInteger("simulation.threads", 1); i++) {
             threads.add(Thread.ofPlatform().start(() -> {
-                Coverage mine = new Coverage();
+                Coverage local = new Coverage();
                 for (int n = next.getAndIncrement(); n < seeds && violation.get() == null; n = next.getAndIncrement()) {
                     try {
-                        Simulation.run(first + n, mine);
+                        Simulation.run(first + n, local);
                         ended.incrementAndGet();
                     } catch (Throwable found) {
                         violation.compareAndSet(null, found);
                     }
                 }
                 synchronized (all) {
-                    all.add(mine);
+                    all.add(local);
                 }
             }));
         }

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.log.SnapshotCodec;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Core;
+import dev.concordat.coordinator.transaction.StateMachineVariant;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 /** A snapshot as the bytes that the log writes, sends and reads. */
 final class Snapshot {
 
-    private static final int ROOM = 2_048;
+    private static final int CAPACITY = 2_048;
 
     private final CoordinatorState written;
     private final byte[] bytes;
@@ -23,7 +23,7 @@ final class Snapshot {
      * @param size the number of entries that the state contains
      */
     Snapshot(CoordinatorState state, long size) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(ROOM);
+        ByteArrayOutputStream out = new ByteArrayOutputStream(CAPACITY);
         try {
             SnapshotCodec.write(state, out);
         } catch (IOException e) {
@@ -51,14 +51,14 @@ final class Snapshot {
     }
 
     /** Returns the state that a node restores from the bytes (S18). */
-    CoordinatorState restored(Core core) {
+    CoordinatorState restored(StateMachineVariant core) {
         CoordinatorState restored;
         try {
             restored = core.restarted(SnapshotCodec.read(new ByteArrayInputStream(bytes)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Checks.require(restored.equals(written), () -> "S18: a snapshot does not restore the state");
+        SafetyChecks.require(restored.equals(written), () -> "S18: a snapshot does not restore the state");
         return restored;
     }
 }

@@ -20,29 +20,29 @@ final class TimedLockUser {
 
     private static final long BUDGET = 4_000;
 
-    private final World world;
-    private final Client client;
+    private final SimulationContext context;
+    private final SimulatedClient client;
     private final String name;
 
-    TimedLockUser(World world, String name) {
-        this.world = world;
-        this.client = new Client(world, Network.CALLERS);
+    TimedLockUser(SimulationContext context, String name) {
+        this.context = context;
+        this.client = new SimulatedClient(context, Network.CALLERS);
         this.name = name;
     }
 
     void acquire(int rounds) {
-        if (rounds == 0 || world.faults.healed()) {
+        if (rounds == 0 || context.faults.healed()) {
             return;
         }
         LockOperation.Acquire acquire = new LockOperation.AcquireTimed(
-                NAMES.get(world.random.nextInt(NAMES.size())),
-                new LockHolder.Timed(name + rounds, Header.NO_NAME),
-                Duration.ofMillis(world.between(100, 1_000)),
-                Duration.ofMillis(world.between(0, 2_000)));
+                NAMES.get(context.random.nextInt(NAMES.size())),
+                new LockHolder.Timed(name + rounds, Header.ANONYMOUS),
+                Duration.ofMillis(context.between(100, 1_000)),
+                Duration.ofMillis(context.between(0, 2_000)));
         send((node, reply) -> node.acquire(acquire, reply), result -> {
             if (result.value() instanceof Reply.OfLocks reply && reply.result() instanceof LockResult.Granted granted) {
-                world.agenda.after(
-                        world.between(1, world.oneIn(3) ? 3_000 : 100),
+                context.eventQueue.after(
+                        context.between(1, context.oneIn(3) ? 3_000 : 100),
                         () -> use(granted.locks().getFirst(), rounds));
             } else {
                 acquire(rounds - 1);
@@ -51,14 +51,14 @@ final class TimedLockUser {
     }
 
     private void use(Lock lock, int rounds) {
-        world.checks.writes(lock);
-        LockOperation release = new LockOperation.Release(lock.name(), lock.token(), Header.NO_NAME, null);
+        context.checks.writes(lock);
+        LockOperation release = new LockOperation.Release(lock.name(), lock.token(), Header.ANONYMOUS, null);
         send(
-                (node, reply) -> node.apply(new Command.Locking(world.random.nextLong(), release), reply),
+                (node, reply) -> node.apply(new Command.Locking(context.random.nextLong(), release), reply),
                 result -> acquire(rounds - 1));
     }
 
-    private void send(Exchange.Request<Reply> request, Consumer<Exchange.Result<Reply>> then) {
-        new Exchange<>(world, client, () -> true, request, BUDGET, then).start();
+    private void send(RetryingRequest.Request<Reply> request, Consumer<RetryingRequest.Result<Reply>> callback) {
+        new RetryingRequest<>(context, client, () -> true, request, BUDGET, callback).start();
     }
 }

@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
 /** Records a run: always as a fingerprint of all events, and as text only on request. */
 final class Trace {
 
-    private static final int MOST_LINES = 400;
+    private static final int MAX_LINES = 400;
 
     private record Line(long at, @Nullable TransactionId id, String text) {}
 
-    private final Agenda agenda;
-    private final boolean inWords;
+    private final EventQueue eventQueue;
+    private final boolean verbose;
     private final List<Line> lines = new ArrayList<>();
     private long hash = 1_125_899_906_842_597L;
 
-    Trace(Agenda agenda, boolean inWords) {
-        this.agenda = agenda;
-        this.inWords = inWords;
+    Trace(EventQueue eventQueue, boolean verbose) {
+        this.eventQueue = eventQueue;
+        this.verbose = verbose;
     }
 
-    void mark(long what) {
-        hash = (hash ^ (what + agenda.now() * 0x9E3779B97F4A7C15L)) * 0xD6E8FEB86659FD93L;
+    void mark(long value) {
+        hash = (hash ^ (value + eventQueue.now() * 0x9E3779B97F4A7C15L)) * 0xD6E8FEB86659FD93L;
         hash ^= hash >>> 32;
     }
 
@@ -37,9 +37,9 @@ final class Trace {
      *
      * @param id the affected transaction; null if the event affects all, such as a crash
      */
-    void tell(@Nullable TransactionId id, Supplier<String> text) {
-        if (inWords) {
-            lines.add(new Line(agenda.now(), id, text.get()));
+    void log(@Nullable TransactionId id, Supplier<String> text) {
+        if (verbose) {
+            lines.add(new Line(eventQueue.now(), id, text.get()));
         }
     }
 
@@ -49,7 +49,7 @@ final class Trace {
                 .filter(line -> id == null || line.id() == null || line.id().equals(id))
                 .toList();
         StringBuilder text = new StringBuilder();
-        for (Line line : chosen.subList(Math.max(0, chosen.size() - MOST_LINES), chosen.size())) {
+        for (Line line : chosen.subList(Math.max(0, chosen.size() - MAX_LINES), chosen.size())) {
             text.append("\n  ").append(line.at()).append("  ").append(line.text());
         }
         return text.toString();

@@ -108,7 +108,7 @@ class CitationTest {
             if (file.toString().endsWith(".java") && !file.endsWith("CitationTest.java")) {
                 for (MatchResult cited :
                         PAGE.matcher(unwrapped(citing(file))).results().toList()) {
-                    if (!isThere(cited)) {
+                    if (!exists(cited)) {
                         missing.add(ROOT.relativize(file) + ": " + cited.group());
                     }
                 }
@@ -175,7 +175,7 @@ class CitationTest {
         return false;
     }
 
-    private static boolean isThere(MatchResult cited) throws IOException {
+    private static boolean exists(MatchResult cited) throws IOException {
         Path page = DOCS.resolve(cited.group(1));
         if (!Files.exists(page)) {
             return false;

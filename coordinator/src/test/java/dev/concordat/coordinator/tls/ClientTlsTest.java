@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyStore;
@@ -24,7 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class ClientTlsTest {
 
-    private static final Authority CALLERS = Authority.named("callers");
+    private static final TestCa CALLERS = TestCa.named("callers");
 
     private static X509Certificate[] read(String pem) throws CertificateException {
         return new X509Certificate[] {
@@ -44,7 +44,7 @@ class ClientTlsTest {
                 .getTrustManagers()[0];
     }
 
-    private static void show(Certified client) throws Exception {
+    private static void show(TlsIdentity client) throws Exception {
         trust().checkClientTrusted(read(client.certificatePem()), "EC");
     }
 
@@ -55,12 +55,12 @@ class ClientTlsTest {
 
     @Test
     void logsARejectedClientAndTheReasonInOneLine(CapturedOutput output) {
-        assertThatCode(() -> show(CALLERS.certify("bank-a"))).doesNotThrowAnyException();
+        assertThatCode(() -> show(CALLERS.issue("bank-a"))).doesNotThrowAnyException();
         assertThat(refusals(output)).isEmpty();
 
-        assertThatThrownBy(() -> show(Authority.named("callers").certify("mallory")))
+        assertThatThrownBy(() -> show(TestCa.named("callers").issue("mallory")))
                 .isInstanceOf(CertificateException.class);
-        assertThatThrownBy(() -> show(CALLERS.expired("bank-b"))).isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> show(CALLERS.issueExpired("bank-b"))).isInstanceOf(CertificateException.class);
 
         assertThat(refusals(output))
                 .satisfiesExactly(

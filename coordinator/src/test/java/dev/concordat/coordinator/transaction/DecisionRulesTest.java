@@ -1,17 +1,17 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.expire;
-import static dev.concordat.coordinator.transaction.Given.manyPrepared;
-import static dev.concordat.coordinator.transaction.Given.prepared;
-import static dev.concordat.coordinator.transaction.Given.readOnly;
-import static dev.concordat.coordinator.transaction.Given.refused;
-import static dev.concordat.coordinator.transaction.Given.silent;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.expire;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.manyPrepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.refused;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.unvoted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,19 +31,19 @@ class DecisionRulesTest {
     void traceOfTheDecidingRequestIsDeliveredToEveryBranch() {
         TraceParent first = new TraceParent(1, 1, 1, (byte) 1);
         TraceParent later = new TraceParent(2, 2, 2, (byte) 1);
-        for (Machine machine : List.of(new Machine(), Machine.after(begin()))) {
-            machine.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, first));
-            machine.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, later));
+        for (TestReplica replica : List.of(new TestReplica(), TestReplica.after(begin()))) {
+            replica.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, first));
+            replica.apply(new Command.DecideCommit(ID, List.of(prepared("1")), null, null, later));
 
-            assertThat(machine.state().outstanding())
+            assertThat(replica.state().outstanding())
                     .extracting(Delivery::trace)
                     .containsExactly(first);
         }
-        for (Machine machine : List.of(new Machine(), Machine.after(begin()))) {
-            machine.apply(new Command.DecideAbort(
+        for (TestReplica replica : List.of(new TestReplica(), TestReplica.after(begin()))) {
+            replica.apply(new Command.DecideAbort(
                     ID, AbortReason.REQUESTED, null, List.of(prepared("1")), null, null, first));
 
-            assertThat(machine.state().outstanding())
+            assertThat(replica.state().outstanding())
                     .extracting(Delivery::trace)
                     .containsExactly(first);
         }
@@ -54,87 +54,87 @@ class DecisionRulesTest {
 
         @Test
         void commitWithABranchListDecidesAndDeliversToEveryPreparedBranch() {
-            Machine machine = Machine.after(commit(prepared("1"), readOnly("2"), prepared("3")));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), readOnly("2"), prepared("3")));
 
-            assertThat(machine.transaction()).isInstanceOf(Committing.class);
-            assertThat(machine.deliveries()).containsExactly("1:commit", "3:commit");
+            assertThat(replica.transaction()).isInstanceOf(Committing.class);
+            assertThat(replica.deliveries()).containsExactly("1:commit", "3:commit");
         }
 
         @Test
         void commitOfReadOnlyBranchesCompletesImmediately() {
-            Machine machine = Machine.after(commit(readOnly("1")));
+            TestReplica replica = TestReplica.after(commit(readOnly("1")));
 
-            assertThat(machine.transaction()).isInstanceOf(Committed.class);
-            assertThat(machine.effects()).hasOnlyElementsOfType(Effect.Completed.class);
+            assertThat(replica.transaction()).isInstanceOf(Committed.class);
+            assertThat(replica.effects()).hasOnlyElementsOfType(Effect.Completed.class);
         }
 
         @Test
         void commitWithoutBranchesIsRejectedAsUnknown() {
-            assertThat(new Machine().reject(commit())).isEqualTo(new Rejection.TransactionUnknown(ID));
+            assertThat(new TestReplica().reject(commit())).isEqualTo(new Rejection.TransactionUnknown(ID));
         }
 
         @Test
         void commitWithMissingVotesIsRejectedAndListsTheirBranches() {
-            Machine machine = new Machine();
+            TestReplica replica = new TestReplica();
 
-            assertThat(machine.reject(commit(prepared("1"), silent("2"))))
-                    .isEqualTo(new Rejection.VotesMissing(ID, List.of(Branch.enlisted(silent("2")))));
-            assertThat(machine.state().find(ID)).isNull();
+            assertThat(replica.reject(commit(prepared("1"), unvoted("2"))))
+                    .isEqualTo(new Rejection.VotesMissing(ID, List.of(Branch.enlisted(unvoted("2")))));
+            assertThat(replica.state().find(ID)).isNull();
         }
 
         @Test
         void equalBranchesInTheListCountOnce() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("1")));
 
-            assertThat(machine.transaction().branches().all()).hasSize(1);
-            assertThat(machine.deliveries()).containsExactly("1:commit");
+            assertThat(replica.transaction().branches().all()).hasSize(1);
+            assertThat(replica.deliveries()).containsExactly("1:commit");
         }
 
         @Test
         void differentContentUnderOneNameIsAConflictInCommitAndInAbort() {
             Rejection conflict = new Rejection.BranchConflict(ID, new BranchId("1"));
 
-            assertThat(new Machine().reject(commit(prepared("1"), readOnly("1"))))
+            assertThat(new TestReplica().reject(commit(prepared("1"), readOnly("1"))))
                     .isEqualTo(conflict);
-            assertThat(new Machine().reject(abort(prepared("1"), silent("1")))).isEqualTo(conflict);
+            assertThat(new TestReplica().reject(abort(prepared("1"), unvoted("1")))).isEqualTo(conflict);
         }
 
         @Test
         void sixtyFourBranchesAreDecidedAndOneMoreIsTooMany() {
-            assertThat(Machine.after(commit(manyPrepared(Limits.MAX_BRANCHES))).deliveries())
+            assertThat(TestReplica.after(commit(manyPrepared(Limits.MAX_BRANCHES))).deliveries())
                     .hasSize(Limits.MAX_BRANCHES);
-            assertThat(new Machine().reject(commit(manyPrepared(Limits.MAX_BRANCHES + 1))))
+            assertThat(new TestReplica().reject(commit(manyPrepared(Limits.MAX_BRANCHES + 1))))
                     .isEqualTo(new Rejection.TooManyBranches(ID));
-            assertThat(new Machine().reject(abort(manyPrepared(Limits.MAX_BRANCHES + 1))))
+            assertThat(new TestReplica().reject(abort(manyPrepared(Limits.MAX_BRANCHES + 1))))
                     .isEqualTo(new Rejection.TooManyBranches(ID));
         }
 
         @Test
         void abortIsDurableAndIsReturnedToALaterCommit() {
-            Machine machine = Machine.after(abort());
+            TestReplica replica = TestReplica.after(abort());
 
-            assertThat(machine.apply(commit(prepared("1"))))
-                    .isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(machine.transaction()).isInstanceOf(Aborted.class);
-            assertThat(machine.deliveries()).isEmpty();
+            assertThat(replica.apply(commit(prepared("1"))))
+                    .isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(replica.transaction()).isInstanceOf(Aborted.class);
+            assertThat(replica.deliveries()).isEmpty();
         }
 
         @Test
         void abortIsDeliveredToEveryListedBranchThatCouldBePrepared() {
-            Machine machine = Machine.after(abort(prepared("1"), silent("2"), readOnly("3"), refused("4")));
+            TestReplica replica = TestReplica.after(abort(prepared("1"), unvoted("2"), readOnly("3"), refused("4")));
 
-            assertThat(machine.deliveries()).containsExactly("1:abort", "2:abort");
+            assertThat(replica.deliveries()).containsExactly("1:abort", "2:abort");
         }
 
         @Test
         void anIdentifierAheadOfLogTimeByMoreThanTheLimitIsRejected() {
-            TransactionId edge = Given.id(Given.START.plus(Limits.MAX_AHEAD).millis(), 1);
-            TransactionId beyond = Given.id(Given.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
+            TransactionId edge = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
+            TransactionId beyond = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
             List<BranchSpec> list = List.of(prepared("1"));
 
-            assertThat(new Machine().apply(new Command.DecideCommit(edge, list)))
+            assertThat(new TestReplica().apply(new Command.DecideCommit(edge, list)))
                     .isInstanceOf(Reply.Accepted.class);
-            assertThat(new Machine().reject(new Command.DecideCommit(beyond, list)))
+            assertThat(new TestReplica().reject(new Command.DecideCommit(beyond, list)))
                     .isEqualTo(new Rejection.IdFromTheFuture(beyond));
         }
 
@@ -145,47 +145,47 @@ class DecisionRulesTest {
     }
 
     @Nested
-    class ActiveOne {
+    class WhenActive {
 
         @Test
         void commitMergesEnlistedAndListedBranches() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")), commit(prepared("2")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")), commit(prepared("2")));
 
-            assertThat(machine.deliveries()).containsExactly("1:commit", "2:commit");
+            assertThat(replica.deliveries()).containsExactly("1:commit", "2:commit");
         }
 
         @Test
         void aBranchEnlistedMeanwhileWithoutVoteMakesTheCommitARejection() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")), enlist(silent("2")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")), enlist(unvoted("2")));
 
-            assertThat(machine.reject(commit(prepared("1")))).isInstanceOf(Rejection.VotesMissing.class);
-            assertThat(machine.transaction()).isInstanceOf(Active.class);
-            assertThat(machine.apply(commit(prepared("1"), prepared("2")))).isInstanceOf(Reply.Accepted.class);
-            assertThat(machine.deliveries()).containsExactly("1:commit", "2:commit");
+            assertThat(replica.reject(commit(prepared("1")))).isInstanceOf(Rejection.VotesMissing.class);
+            assertThat(replica.transaction()).isInstanceOf(Active.class);
+            assertThat(replica.apply(commit(prepared("1"), prepared("2")))).isInstanceOf(Reply.Accepted.class);
+            assertThat(replica.deliveries()).containsExactly("1:commit", "2:commit");
         }
 
         @Test
         void commitAbortsWhenABranchHasRefused() {
-            Machine machine = Machine.after(begin(), enlist(refused("1")), enlist(prepared("2")), commit());
+            TestReplica replica = TestReplica.after(begin(), enlist(refused("1")), enlist(prepared("2")), commit());
 
-            assertThat(((Aborting) machine.transaction()).reason()).isEqualTo(AbortReason.VOTE_REFUSED);
-            assertThat(machine.deliveries()).containsExactly("2:abort");
+            assertThat(((Aborting) replica.transaction()).reason()).isEqualTo(AbortReason.VOTE_REFUSED);
+            assertThat(replica.deliveries()).containsExactly("2:abort");
         }
 
         @Test
         void commitAtTheDeadlineBecomesAnAbortThatIncludesItsListedBranches() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Given.TIMEOUT);
-            machine.apply(commit(prepared("2")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            replica.apply(commit(prepared("2")));
 
-            assertThat(((Aborting) machine.transaction()).reason()).isEqualTo(AbortReason.DEADLINE_PASSED);
-            assertThat(machine.deliveries()).containsExactly("1:abort", "2:abort");
+            assertThat(((Aborting) replica.transaction()).reason()).isEqualTo(AbortReason.DEADLINE_PASSED);
+            assertThat(replica.deliveries()).containsExactly("1:abort", "2:abort");
         }
 
         @Test
         void lateCommitAbortsEvenIfItNamesTooManyBranchesOrContradictsThem() {
-            Machine tooMany = Machine.after(begin(), enlist(prepared("a"))).wait(Given.TIMEOUT);
+            TestReplica tooMany = TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
             tooMany.apply(commit(manyPrepared(Limits.MAX_BRANCHES)));
-            Machine conflict = Machine.after(begin(), enlist(prepared("a"))).wait(Given.TIMEOUT);
+            TestReplica conflict = TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
             conflict.apply(commit(readOnly("a")));
 
             assertThat(tooMany.deliveries()).containsExactly("a:abort");
@@ -194,96 +194,96 @@ class DecisionRulesTest {
 
         @Test
         void commitJustBeforeTheDeadlineSucceeds() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")));
-            machine.wait(Given.TIMEOUT.minus(Duration.ofMillis(1))).apply(commit());
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
+            replica.advance(TransactionFixtures.TIMEOUT.minus(Duration.ofMillis(1))).apply(commit());
 
-            assertThat(machine.transaction()).isInstanceOf(Committing.class);
+            assertThat(replica.transaction()).isInstanceOf(Committing.class);
         }
 
         @Test
         void expiryAbortsOnlyOnceTheDeadlineHasPassedByLogTime() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")), expire());
-            assertThat(machine.transaction()).isInstanceOf(Active.class);
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")), expire());
+            assertThat(replica.transaction()).isInstanceOf(Active.class);
 
-            machine.wait(Given.TIMEOUT).apply(expire());
+            replica.advance(TransactionFixtures.TIMEOUT).apply(expire());
 
-            assertThat(machine.deliveries()).containsExactly("1:abort");
+            assertThat(replica.deliveries()).containsExactly("1:abort");
         }
 
         @Test
         void aClockThatJumpsBackDoesNotReviveAPassedDeadline() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Given.TIMEOUT);
-            machine.setClock(LogTime.ZERO);
-            machine.apply(commit());
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            replica.setClock(LogTime.ZERO);
+            replica.apply(commit());
 
-            assertThat(machine.transaction()).isInstanceOf(Aborting.class);
+            assertThat(replica.transaction()).isInstanceOf(Aborting.class);
         }
 
         @Test
         void listedBranchesThatContradictEnlistedOnesAreAConflict() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
             Rejection conflict = new Rejection.BranchConflict(ID, new BranchId("1"));
 
-            assertThat(machine.reject(commit(readOnly("1")))).isEqualTo(conflict);
-            assertThat(machine.reject(abort(readOnly("1")))).isEqualTo(conflict);
+            assertThat(replica.reject(commit(readOnly("1")))).isEqualTo(conflict);
+            assertThat(replica.reject(abort(readOnly("1")))).isEqualTo(conflict);
         }
     }
 
     @Nested
-    class CommittedOne {
+    class WhenCommitted {
 
         @Test
         void abortIsRejectedBecauseTheFirstDecisionWins() {
-            Machine machine = Machine.after(commit(prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1")));
 
-            assertThat(machine.reject(abort()))
-                    .isEqualTo(new Rejection.AlreadyCommitted((Decided) machine.transaction()));
-            machine.apply(acknowledge("1"));
-            assertThat(machine.reject(abort()))
-                    .isEqualTo(new Rejection.AlreadyCommitted((Decided) machine.transaction()));
+            assertThat(replica.reject(abort()))
+                    .isEqualTo(new Rejection.AlreadyCommitted((Decided) replica.transaction()));
+            replica.apply(acknowledge("1"));
+            assertThat(replica.reject(abort()))
+                    .isEqualTo(new Rejection.AlreadyCommitted((Decided) replica.transaction()));
         }
 
         @Test
         void repeatedCommitReturnsTheSameReplyAndDeliversNothingTwice() {
-            Machine machine = Machine.after(commit(prepared("1"), readOnly("2")));
-            Reply again = new Reply.Accepted(machine.transaction(), false);
+            TestReplica replica = TestReplica.after(commit(prepared("1"), readOnly("2")));
+            Reply repeated = new Reply.Accepted(replica.transaction(), false);
 
-            assertThat(machine.apply(commit(prepared("1"), readOnly("2")))).isEqualTo(again);
-            assertThat(machine.apply(commit(silent("1")))).isEqualTo(again);
-            assertThat(machine.apply(commit())).isEqualTo(again);
-            assertThat(machine.effects()).isEmpty();
+            assertThat(replica.apply(commit(prepared("1"), readOnly("2")))).isEqualTo(repeated);
+            assertThat(replica.apply(commit(unvoted("1")))).isEqualTo(repeated);
+            assertThat(replica.apply(commit())).isEqualTo(repeated);
+            assertThat(replica.effects()).isEmpty();
         }
 
         @Test
         void repeatedCommitWithAnotherBranchIsAConflict() {
-            Machine machine = Machine.after(commit(prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1")));
 
-            assertThat(machine.reject(commit(prepared("1"), prepared("2"))))
+            assertThat(replica.reject(commit(prepared("1"), prepared("2"))))
                     .isEqualTo(new Rejection.BranchConflict(ID, new BranchId("2")));
-            assertThat(machine.reject(commit(readOnly("1"))))
+            assertThat(replica.reject(commit(readOnly("1"))))
                     .isEqualTo(new Rejection.BranchConflict(ID, new BranchId("1")));
         }
     }
 
     @Nested
-    class AbortedOne {
+    class WhenAborted {
 
         @Test
         void commitReturnsTheAbortRegardlessOfItsBranches() {
-            Machine machine = Machine.after(abort(prepared("1")));
+            TestReplica replica = TestReplica.after(abort(prepared("1")));
 
-            assertThat(machine.apply(commit(prepared("9"))))
-                    .isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(machine.transaction().branches().find(new BranchId("9"))).isNull();
+            assertThat(replica.apply(commit(prepared("9"))))
+                    .isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(replica.transaction().branches().find(new BranchId("9"))).isNull();
         }
 
         @Test
         void keepsTheFirstAbortReason() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Given.TIMEOUT);
-            machine.apply(expire());
-            machine.apply(abort());
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            replica.apply(expire());
+            replica.apply(abort());
 
-            assertThat(((Aborting) machine.transaction()).reason()).isEqualTo(AbortReason.DEADLINE_PASSED);
+            assertThat(((Aborting) replica.transaction()).reason()).isEqualTo(AbortReason.DEADLINE_PASSED);
         }
     }
 }

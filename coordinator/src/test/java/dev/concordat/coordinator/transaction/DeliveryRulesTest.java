@@ -1,16 +1,16 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.failure;
-import static dev.concordat.coordinator.transaction.Given.hazard;
-import static dev.concordat.coordinator.transaction.Given.prepared;
-import static dev.concordat.coordinator.transaction.Given.readOnly;
-import static dev.concordat.coordinator.transaction.Given.resolve;
-import static dev.concordat.coordinator.transaction.Given.retry;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.failure;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.hazard;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.resolve;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.BranchId;
@@ -20,99 +20,99 @@ import org.junit.jupiter.api.Test;
 class DeliveryRulesTest {
 
     @Nested
-    class CommittingOne {
+    class WhenCommitting {
 
         @Test
         void completesWithTheLastAcknowledgementAndNotBefore() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
-            assertThat(machine.transaction()).isInstanceOf(Committing.class);
-            assertThat(machine.effects()).isEmpty();
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
+            assertThat(replica.transaction()).isInstanceOf(Committing.class);
+            assertThat(replica.effects()).isEmpty();
 
-            machine.apply(acknowledge("2"));
+            replica.apply(acknowledge("2"));
 
-            assertThat(machine.transaction()).isInstanceOf(Committed.class);
-            assertThat(machine.effects()).containsExactly(new Effect.Completed((Finished) machine.transaction()));
+            assertThat(replica.transaction()).isInstanceOf(Committed.class);
+            assertThat(replica.effects()).containsExactly(new Effect.Completed((Finished) replica.transaction()));
         }
 
         @Test
         void aRepeatedAcknowledgementChangesNothing() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
 
-            assertThat(machine.apply(acknowledge("1"))).isEqualTo(new Reply.Accepted(machine.transaction(), false));
+            assertThat(replica.apply(acknowledge("1"))).isEqualTo(new Reply.Accepted(replica.transaction(), false));
         }
 
         @Test
         void anAcknowledgementOfABranchOutsideTheDecisionIsRejected() {
-            assertThat(Machine.after(commit(prepared("1"))).reject(acknowledge("2")))
+            assertThat(TestReplica.after(commit(prepared("1"))).reject(acknowledge("2")))
                     .isEqualTo(new Rejection.BranchUnknown(ID, new BranchId("2")));
         }
 
         @Test
         void aFailureIsRememberedUntilTheBranchAcknowledges() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), failure("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), failure("1"));
 
-            assertThat(machine.branch("1").delivery())
-                    .isEqualTo(new DeliveryRecord(1, "connection refused", Given.START, null));
+            assertThat(replica.branch("1").delivery())
+                    .isEqualTo(new DeliveryRecord(1, "connection refused", TransactionFixtures.START, null));
 
-            machine.apply(acknowledge("1"));
+            replica.apply(acknowledge("1"));
 
-            assertThat(machine.branch("1").delivery()).isEqualTo(new DeliveryRecord(2, null, null, Given.START));
+            assertThat(replica.branch("1").delivery()).isEqualTo(new DeliveryRecord(2, null, null, TransactionFixtures.START));
         }
 
         @Test
         void aHazardIsNotDeliveredAnyMoreButKeepsTheTransactionOpen() {
-            Machine machine = Machine.after(commit(prepared("1")), hazard("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1")), hazard("1"));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.HAZARD);
-            assertThat(machine.transaction()).isInstanceOf(Committing.class);
-            assertThat(machine.state().outstanding()).isEmpty();
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.HAZARD);
+            assertThat(replica.transaction()).isInstanceOf(Committing.class);
+            assertThat(replica.state().outstanding()).isEmpty();
         }
 
         @Test
         void aFailureReportedLateDoesNotHideTheHazard() {
-            Machine machine = Machine.after(commit(prepared("1")), hazard("1"), failure("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1")), hazard("1"), failure("1"));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.HAZARD);
-            assertThat(machine.branch("1").delivery().lastError()).isEqualTo("no fence row");
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.HAZARD);
+            assertThat(replica.branch("1").delivery().lastError()).isEqualTo("no fence row");
         }
 
         @Test
         void retryRedeliversHazardsAndAnAcknowledgementThenFinishesThem() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("2"), hazard("1"));
-            machine.apply(retry());
-            assertThat(machine.effects())
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("2"), hazard("1"));
+            replica.apply(retry());
+            assertThat(replica.effects())
                     .contains(
-                            new Effect.DeliverNow(machine.state().outstanding().getFirst()))
+                            new Effect.DeliverNow(replica.state().outstanding().getFirst()))
                     .hasSize(2)
                     .hasAtLeastOneElementOfType(Effect.OperatorActed.class);
 
-            machine.apply(acknowledge("1"));
+            replica.apply(acknowledge("1"));
 
-            assertThat(machine.transaction()).isInstanceOf(Committed.class);
+            assertThat(replica.transaction()).isInstanceOf(Committed.class);
         }
 
         @Test
         void retryResetsTheBackOffOfOpenBranchesOnly() {
-            Machine machine =
-                    Machine.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("2"), failure("1"));
-            machine.apply(retry());
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("2"), failure("1"));
+            replica.apply(retry());
 
-            assertThat(machine.branch("1").delivery().nextAttemptAt()).isNull();
-            assertThat(machine.effects())
+            assertThat(replica.branch("1").delivery().nextAttemptAt()).isNull();
+            assertThat(replica.effects())
                     .filteredOn(Effect.DeliverNow.class::isInstance)
                     .hasSize(1);
         }
 
         @Test
         void repeatedRetriesKeepTheTimelineBounded() {
-            Machine machine = Machine.after(commit(prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1")));
             for (int i = 0; i < 1_000; i++) {
-                machine.apply(retry());
-                machine.apply(hazard("1"));
+                replica.apply(retry());
+                replica.apply(hazard("1"));
             }
-            machine.apply(acknowledge("1"));
+            replica.apply(acknowledge("1"));
 
-            assertThat(machine.transaction().timeline().events())
+            assertThat(replica.transaction().timeline().events())
                     .hasSizeLessThanOrEqualTo(Timeline.MAX_REPEATABLE_SIZE + 2)
                     .last()
                     .extracting(TransactionEvent::kind)
@@ -121,71 +121,71 @@ class DeliveryRulesTest {
 
         @Test
         void resolveFinishesAnOpenBranchAndRecordsTheOperator() {
-            Machine machine = Machine.after(commit(prepared("1")), hazard("1"), resolve("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1")), hazard("1"), resolve("1"));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.RESOLVED);
-            assertThat(machine.branch("1").resolution()).isEqualTo(Given.FOUND_COMMITTED);
-            assertThat(machine.transaction()).isInstanceOf(Committed.class);
-            assertThat(((Decided) machine.transaction()).isResolvedByOperator()).isTrue();
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.RESOLVED);
+            assertThat(replica.branch("1").resolution()).isEqualTo(TransactionFixtures.FOUND_COMMITTED);
+            assertThat(replica.transaction()).isInstanceOf(Committed.class);
+            assertThat(((Decided) replica.transaction()).isResolvedByOperator()).isTrue();
         }
 
         @Test
         void resolveTwiceTheSameWayIsIdempotentAndTheOtherWayIsRejected() {
-            Machine machine = Machine.after(commit(prepared("1")), resolve("1"));
-            Resolution other = new Resolution(Resolution.Found.ABORTED, "it is not there", "bob");
+            TestReplica replica = TestReplica.after(commit(prepared("1")), resolve("1"));
+            Resolution other = new Resolution(Resolution.VerifiedOutcome.ABORTED, "it is not there", "bob");
 
-            assertThat(machine.apply(resolve("1"))).isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(machine.reject(new Command.Resolve(ID, new BranchId("1"), other)))
+            assertThat(replica.apply(resolve("1"))).isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(replica.reject(new Command.Resolve(ID, new BranchId("1"), other)))
                     .isEqualTo(new Rejection.NotResolvable(ID, new BranchId("1")));
         }
 
         @Test
         void branchThatFinishedNormallyCannotBeResolved() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("1"));
 
-            assertThat(machine.reject(resolve("1"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("1")));
-            assertThat(machine.reject(resolve("3"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("3")));
-            assertThat(machine.reject(resolve("4"))).isEqualTo(new Rejection.BranchUnknown(ID, new BranchId("4")));
+            assertThat(replica.reject(resolve("1"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("1")));
+            assertThat(replica.reject(resolve("3"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("3")));
+            assertThat(replica.reject(resolve("4"))).isEqualTo(new Rejection.BranchUnknown(ID, new BranchId("4")));
         }
 
         @Test
         void aLateAcknowledgementDoesNotUndoAResolution() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), resolve("1"), acknowledge("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), resolve("1"), acknowledge("1"));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.RESOLVED);
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.RESOLVED);
         }
     }
 
     @Nested
-    class AbortingOne {
+    class WhenAborting {
 
         @Test
         void completesWithTheLastAcknowledgement() {
-            Machine machine = Machine.after(abort(prepared("1")), acknowledge("1"));
+            TestReplica replica = TestReplica.after(abort(prepared("1")), acknowledge("1"));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.ABORTED);
-            assertThat(machine.transaction()).isInstanceOf(Aborted.class);
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.ABORTED);
+            assertThat(replica.transaction()).isInstanceOf(Aborted.class);
         }
 
         @Test
         void abortCannotHaveAHazard() {
-            Machine machine = Machine.after(abort(prepared("1")));
+            TestReplica replica = TestReplica.after(abort(prepared("1")));
 
-            assertThat(machine.apply(hazard("1"))).isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.PREPARED);
+            assertThat(replica.apply(hazard("1"))).isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.PREPARED);
         }
     }
 
     @Nested
-    class ActiveOne {
+    class WhenActive {
 
         @Test
         void hasNothingToAcknowledgeNorToResolve() {
-            Machine machine = Machine.after(begin(), Given.enlist(prepared("1")));
+            TestReplica replica = TestReplica.after(begin(), TransactionFixtures.enlist(prepared("1")));
 
-            assertThat(machine.reject(acknowledge("1"))).isInstanceOf(Rejection.BranchUnknown.class);
-            assertThat(machine.reject(resolve("1"))).isInstanceOf(Rejection.NotResolvable.class);
-            assertThat(machine.state().outstanding()).isEmpty();
+            assertThat(replica.reject(acknowledge("1"))).isInstanceOf(Rejection.BranchUnknown.class);
+            assertThat(replica.reject(resolve("1"))).isInstanceOf(Rejection.NotResolvable.class);
+            assertThat(replica.state().outstanding()).isEmpty();
         }
     }
 
@@ -206,9 +206,9 @@ class DeliveryRulesTest {
 
         @Test
         void theCountOfAttemptsDoesNotOverflow() {
-            DeliveryRecord most = new DeliveryRecord(Integer.MAX_VALUE, null, null, null);
+            DeliveryRecord max = new DeliveryRecord(Integer.MAX_VALUE, null, null, null);
 
-            assertThat(most.failed("again", LogTime.ZERO).attempts()).isEqualTo(Integer.MAX_VALUE);
+            assertThat(max.failed("again", LogTime.ZERO).attempts()).isEqualTo(Integer.MAX_VALUE);
         }
     }
 }

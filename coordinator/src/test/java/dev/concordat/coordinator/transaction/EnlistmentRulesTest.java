@@ -1,13 +1,13 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.prepared;
-import static dev.concordat.coordinator.transaction.Given.readOnly;
-import static dev.concordat.coordinator.transaction.Given.silent;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.readOnly;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.unvoted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,37 +28,37 @@ class EnlistmentRulesTest {
 
         @Test
         void beginSetsADeadlineInLogTime() {
-            assertThat(((Active) Machine.after(begin()).transaction()).deadline())
-                    .isEqualTo(Given.START.plus(Given.TIMEOUT));
+            assertThat(((Active) TestReplica.after(begin()).transaction()).deadline())
+                    .isEqualTo(TransactionFixtures.START.plus(TransactionFixtures.TIMEOUT));
         }
 
         @Test
         void boundsTheDeadlineByMaxLifetime() {
-            Machine machine = Machine.after(new Command.Begin(ID, null, Duration.ofDays(1)));
+            TestReplica replica = TestReplica.after(new Command.Begin(ID, null, Duration.ofDays(1)));
 
-            assertThat(((Active) machine.transaction()).deadline())
-                    .isEqualTo(Given.START.plus(Policy.DEFAULT.maxLifetime()));
+            assertThat(((Active) replica.transaction()).deadline())
+                    .isEqualTo(TransactionFixtures.START.plus(Policy.DEFAULT.maxLifetime()));
         }
 
         @Test
         void beginIsIdempotentAndKeepsTheFirstDeadline() {
-            Machine machine = Machine.after(begin());
+            TestReplica replica = TestReplica.after(begin());
 
-            assertThat(machine.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9))))
-                    .isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(((Active) machine.transaction()).deadline()).isEqualTo(Given.START.plus(Given.TIMEOUT));
+            assertThat(replica.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9))))
+                    .isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(((Active) replica.transaction()).deadline()).isEqualTo(TransactionFixtures.START.plus(TransactionFixtures.TIMEOUT));
         }
 
         @Test
         void beginOfADecidedTransactionIsRejected() {
-            assertThat(Machine.after(abort()).reject(begin())).isInstanceOf(Rejection.AlreadyDecided.class);
-            assertThat(Machine.after(commit(prepared("1"))).reject(begin()))
+            assertThat(TestReplica.after(abort()).reject(begin())).isInstanceOf(Rejection.AlreadyDecided.class);
+            assertThat(TestReplica.after(commit(prepared("1"))).reject(begin()))
                     .isInstanceOf(Rejection.AlreadyDecided.class);
         }
 
         @Test
         void activeTransactionRequiresADeadline() {
-            assertThatThrownBy(() -> new Active(Header.carried(ID, null), Branches.NONE, Timeline.EMPTY))
+            assertThatThrownBy(() -> new Active(Header.withoutBegin(ID, null), Branches.NONE, Timeline.EMPTY))
                     .hasMessageContaining("I8");
         }
     }
@@ -68,60 +68,60 @@ class EnlistmentRulesTest {
 
         @Test
         void enlistSendsNothing() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
 
-            assertThat(machine.effects()).isEmpty();
-            assertThat(machine.state().outstanding()).isEmpty();
+            assertThat(replica.effects()).isEmpty();
+            assertThat(replica.state().outstanding()).isEmpty();
         }
 
         @Test
         void enlistIsIdempotent() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
 
-            assertThat(machine.apply(enlist(prepared("1"))))
-                    .isEqualTo(new Reply.Accepted(machine.transaction(), false));
+            assertThat(replica.apply(enlist(prepared("1"))))
+                    .isEqualTo(new Reply.Accepted(replica.transaction(), false));
         }
 
         @Test
         void voteMayBeAddedLaterAndIsThenFinal() {
-            Machine machine = Machine.after(begin(), enlist(silent("1")), enlist(prepared("1")));
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.PREPARED);
+            TestReplica replica = TestReplica.after(begin(), enlist(unvoted("1")), enlist(prepared("1")));
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.PREPARED);
 
-            assertThat(machine.apply(enlist(silent("1")))).isEqualTo(new Reply.Accepted(machine.transaction(), false));
-            assertThat(machine.reject(enlist(readOnly("1"))))
+            assertThat(replica.apply(enlist(unvoted("1")))).isEqualTo(new Reply.Accepted(replica.transaction(), false));
+            assertThat(replica.reject(enlist(readOnly("1"))))
                     .isEqualTo(new Rejection.BranchConflict(ID, new BranchId("1")));
         }
 
         @Test
         void anotherParticipantOrCallbackUnderTheSameNameIsAConflict() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1")));
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
             BranchId name = new BranchId("1");
             Rejection conflict = new Rejection.BranchConflict(ID, name);
 
-            assertThat(machine.reject(enlist(new BranchSpec(name, new ParticipantName("other"), null, null))))
+            assertThat(replica.reject(enlist(new BranchSpec(name, new ParticipantName("other"), null, null))))
                     .isEqualTo(conflict);
-            assertThat(machine.reject(
+            assertThat(replica.reject(
                             enlist(new BranchSpec(name, new ParticipantName("bank-1"), "http://localhost:1", null))))
                     .isEqualTo(conflict);
         }
 
         @Test
         void changingAddingOrOmittingABranchsInstanceIsAConflict() {
-            Machine held = Machine.after(begin(), enlist(heldBy("i-7", null)));
-            Machine anybodys = Machine.after(begin(), enlist(silent("1")));
+            TestReplica held = TestReplica.after(begin(), enlist(heldBy("i-7", null)));
+            TestReplica anybodys = TestReplica.after(begin(), enlist(unvoted("1")));
             Rejection conflict = new Rejection.BranchConflict(ID, new BranchId("1"));
 
             assertThat(held.reject(enlist(heldBy("i-8", null)))).isEqualTo(conflict);
-            assertThat(held.reject(enlist(silent("1")))).isEqualTo(conflict);
+            assertThat(held.reject(enlist(unvoted("1")))).isEqualTo(conflict);
             assertThat(anybodys.reject(enlist(heldBy("i-7", null)))).isEqualTo(conflict);
         }
 
         @Test
         void heldBranchMayGetItsVoteLater() {
-            Machine machine = Machine.after(begin(), enlist(heldBy("i-7", null)), enlist(heldBy("i-7", Vote.PREPARED)));
+            TestReplica replica = TestReplica.after(begin(), enlist(heldBy("i-7", null)), enlist(heldBy("i-7", Vote.PREPARED)));
 
-            assertThat(machine.branch("1").state()).isEqualTo(BranchState.PREPARED);
-            assertThat(machine.branch("1").instance()).isEqualTo("i-7");
+            assertThat(replica.branch("1").state()).isEqualTo(BranchState.PREPARED);
+            assertThat(replica.branch("1").instance()).isEqualTo("i-7");
         }
 
         @Test
@@ -137,8 +137,8 @@ class EnlistmentRulesTest {
 
         @Test
         void enlistInADecidedTransactionIsRejectedEvenForAKnownBranch() {
-            Machine committing = Machine.after(commit(prepared("1")));
-            Machine aborted = Machine.after(abort());
+            TestReplica committing = TestReplica.after(commit(prepared("1")));
+            TestReplica aborted = TestReplica.after(abort());
 
             assertThat(committing.reject(enlist(prepared("1"))))
                     .isEqualTo(new Rejection.AlreadyDecided((Decided) committing.transaction()));
@@ -147,19 +147,19 @@ class EnlistmentRulesTest {
 
         @Test
         void enlistInAnUnknownTransactionIsRejected() {
-            assertThat(new Machine().reject(enlist(prepared("1")))).isEqualTo(new Rejection.TransactionUnknown(ID));
+            assertThat(new TestReplica().reject(enlist(prepared("1")))).isEqualTo(new Rejection.TransactionUnknown(ID));
         }
 
         @Test
         void stopsAtSixtyFourBranchesButRepetitionsAndVotesStillPass() {
-            Machine machine = Machine.after(begin());
+            TestReplica replica = TestReplica.after(begin());
             for (int i = 1; i <= Limits.MAX_BRANCHES; i++) {
-                machine.apply(enlist(silent(Integer.toString(i))));
+                replica.apply(enlist(unvoted(Integer.toString(i))));
             }
 
-            assertThat(machine.reject(enlist(prepared("65")))).isEqualTo(new Rejection.TooManyBranches(ID));
-            assertThat(machine.apply(enlist(silent("64")))).isInstanceOf(Reply.Accepted.class);
-            assertThat(machine.apply(enlist(prepared("64")))).isInstanceOf(Reply.Accepted.class);
+            assertThat(replica.reject(enlist(prepared("65")))).isEqualTo(new Rejection.TooManyBranches(ID));
+            assertThat(replica.apply(enlist(unvoted("64")))).isInstanceOf(Reply.Accepted.class);
+            assertThat(replica.apply(enlist(prepared("64")))).isInstanceOf(Reply.Accepted.class);
         }
 
         @Test

@@ -1,16 +1,16 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.RETENTION;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.hazard;
-import static dev.concordat.coordinator.transaction.Given.inquireExpired;
-import static dev.concordat.coordinator.transaction.Given.prepared;
-import static dev.concordat.coordinator.transaction.Given.resolve;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.RETENTION;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.hazard;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.inquireExpired;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,46 +34,46 @@ class ForgettingTest {
 
         @Test
         void anUnacknowledgedCommitIsRememberedForEver() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("1"));
 
-            assertThat(machine.wait(EVER).transaction()).isInstanceOf(Committing.class);
-            assertThat(machine.state().outstanding()).hasSize(1);
+            assertThat(replica.advance(EVER).transaction()).isInstanceOf(Committing.class);
+            assertThat(replica.state().outstanding()).hasSize(1);
         }
 
         @Test
         void aHazardIsRememberedForEver() {
-            assertThat(Machine.after(commit(prepared("1")), hazard("1"))
-                            .wait(EVER)
+            assertThat(TestReplica.after(commit(prepared("1")), hazard("1"))
+                            .advance(EVER)
                             .transaction())
                     .isInstanceOf(Committing.class);
         }
 
         @Test
         void aResolvedTransactionIsRememberedForEver() {
-            assertThat(Machine.after(commit(prepared("1")), resolve("1"))
-                            .wait(EVER)
+            assertThat(TestReplica.after(commit(prepared("1")), resolve("1"))
+                            .advance(EVER)
                             .transaction())
                     .isInstanceOf(Committed.class);
-            assertThat(Machine.after(abort(prepared("1")), resolve("1"))
-                            .wait(EVER)
+            assertThat(TestReplica.after(abort(prepared("1")), resolve("1"))
+                            .advance(EVER)
                             .transaction())
                     .isInstanceOf(Aborted.class);
         }
 
         @Test
         void anActiveTransactionIsRememberedUntilItIsDecided() {
-            assertThat(Machine.after(begin(), enlist(prepared("1"))).wait(EVER).transaction())
+            assertThat(TestReplica.after(begin(), enlist(prepared("1"))).advance(EVER).transaction())
                     .isInstanceOf(Active.class);
         }
 
         @Test
         void finishedTransactionIsRememberedForTheRetentionAfterItsEnd() {
-            Machine machine = Machine.after(commit(prepared("1"))).wait(Duration.ofDays(1));
-            machine.apply(acknowledge("1"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"))).advance(Duration.ofDays(1));
+            replica.apply(acknowledge("1"));
 
-            assertThat(machine.wait(RETENTION).transaction()).isInstanceOf(Committed.class);
-            assertThat(machine.wait(TICK).state().find(ID)).isNull();
-            assertThat(machine.effects()).containsExactly(new Effect.Forgotten(ID));
+            assertThat(replica.advance(RETENTION).transaction()).isInstanceOf(Committed.class);
+            assertThat(replica.advance(TICK).state().find(ID)).isNull();
+            assertThat(replica.effects()).containsExactly(new Effect.Forgotten(ID));
         }
     }
 
@@ -82,92 +82,92 @@ class ForgettingTest {
 
         @Test
         void everyCommandExceptAnInquiryReturnsNeitherCommitNorAbort() {
-            Machine machine =
-                    Machine.after(commit(prepared("1")), acknowledge("1")).wait(RETENTION.plus(TICK));
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1")), acknowledge("1")).advance(RETENTION.plus(TICK));
             Rejection forgotten = new Rejection.OutcomeForgotten(ID);
 
-            assertThat(machine.reject(commit(prepared("1")))).isEqualTo(forgotten);
-            assertThat(machine.reject(commit())).isEqualTo(forgotten);
-            assertThat(machine.reject(abort())).isEqualTo(forgotten);
-            assertThat(machine.reject(begin())).isEqualTo(forgotten);
-            assertThat(machine.reject(enlist(prepared("1")))).isEqualTo(forgotten);
-            assertThat(machine.reject(acknowledge("1"))).isEqualTo(forgotten);
-            assertThat(machine.state().isForgotten(ID)).isTrue();
+            assertThat(replica.reject(commit(prepared("1")))).isEqualTo(forgotten);
+            assertThat(replica.reject(commit())).isEqualTo(forgotten);
+            assertThat(replica.reject(abort())).isEqualTo(forgotten);
+            assertThat(replica.reject(begin())).isEqualTo(forgotten);
+            assertThat(replica.reject(enlist(prepared("1")))).isEqualTo(forgotten);
+            assertThat(replica.reject(acknowledge("1"))).isEqualTo(forgotten);
+            assertThat(replica.state().isForgotten(ID)).isTrue();
         }
 
         @Test
         void unacknowledgedAbortIsForgottenAndInquiriesStillReturnAbort() {
-            Machine machine = Machine.after(abort(prepared("1"))).wait(RETENTION.plus(TICK));
+            TestReplica replica = TestReplica.after(abort(prepared("1"))).advance(RETENTION.plus(TICK));
 
-            assertThat(machine.state().find(ID)).isNull();
-            assertThat(machine.state().outstanding()).isEmpty();
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
+            assertThat(replica.state().find(ID)).isNull();
+            assertThat(replica.state().outstanding()).isEmpty();
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
         }
 
         @Test
         void raisingTheLifetimeDoesNotReviveAForgottenTransaction() {
-            Machine machine =
-                    Machine.after(commit(prepared("1")), acknowledge("1")).wait(RETENTION.plus(TICK));
-            machine.apply(new Command.AdoptPolicy(new Policy(Duration.ofDays(2), Duration.ofDays(2))));
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1")), acknowledge("1")).advance(RETENTION.plus(TICK));
+            replica.apply(new Command.AdoptPolicy(new Policy(Duration.ofDays(2), Duration.ofDays(2))));
 
-            assertThat(machine.reject(abort())).isEqualTo(new Rejection.OutcomeForgotten(ID));
+            assertThat(replica.reject(abort())).isEqualTo(new Rejection.OutcomeForgotten(ID));
         }
 
         @Test
         void clockJumpingBackDoesNotReviveAForgottenTransaction() {
-            Machine machine = Machine.after(abort()).wait(RETENTION.plus(TICK));
-            machine.setClock(Given.START);
+            TestReplica replica = TestReplica.after(abort()).advance(RETENTION.plus(TICK));
+            replica.setClock(TransactionFixtures.START);
 
-            assertThat(machine.reject(commit(prepared("1")))).isEqualTo(new Rejection.OutcomeForgotten(ID));
+            assertThat(replica.reject(commit(prepared("1")))).isEqualTo(new Rejection.OutcomeForgotten(ID));
         }
 
         @Test
         void loweringThePolicyKeepsTransactionsThatCouldBeDecidedAgain() {
-            Machine machine = Machine.after(abort()).wait(Duration.ofMinutes(10));
-            machine.apply(new Command.AdoptPolicy(new Policy(Duration.ofMinutes(1), Duration.ofMinutes(1))));
+            TestReplica replica = TestReplica.after(abort()).advance(Duration.ofMinutes(10));
+            replica.apply(new Command.AdoptPolicy(new Policy(Duration.ofMinutes(1), Duration.ofMinutes(1))));
 
-            assertThat(machine.state().find(ID)).isNull();
-            assertThat(machine.state().isForgotten(ID)).isTrue();
+            assertThat(replica.state().find(ID)).isNull();
+            assertThat(replica.state().isForgotten(ID)).isTrue();
         }
 
         @Test
         void anIdentifierAheadOfTimeIsKeptUntilItIsTooOldItself() {
-            TransactionId ahead = Given.id(Given.START.plus(Limits.MAX_AHEAD).millis(), 1);
-            Machine machine = Machine.after(new Command.DecideAbort(ahead, AbortReason.REQUESTED, null, List.of()));
+            TransactionId ahead = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
+            TestReplica replica = TestReplica.after(new Command.DecideAbort(ahead, AbortReason.REQUESTED, null, List.of()));
 
-            assertThat(machine.wait(RETENTION.plus(TICK)).transaction(ahead)).isInstanceOf(Aborted.class);
-            assertThat(machine.wait(Limits.MAX_AHEAD).state().isForgotten(ahead))
+            assertThat(replica.advance(RETENTION.plus(TICK)).transaction(ahead)).isInstanceOf(Aborted.class);
+            assertThat(replica.advance(Limits.MAX_AHEAD).state().isForgotten(ahead))
                     .isTrue();
         }
 
         @Test
         void forgetsInBatchesToKeepApplyShort() {
-            Machine machine = new Machine();
+            TestReplica replica = new TestReplica();
             for (int i = 0; i < 40; i++) {
-                machine.apply(new Command.DecideAbort(
-                        Given.id(Given.START.millis(), i), AbortReason.REQUESTED, null, List.of()));
+                replica.apply(new Command.DecideAbort(
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), i), AbortReason.REQUESTED, null, List.of()));
             }
-            machine.wait(RETENTION.plus(TICK));
-            assertThat(machine.effects()).hasSize(RetentionRules.MAX_FORGOTTEN_AT_ONCE);
+            replica.advance(RETENTION.plus(TICK));
+            assertThat(replica.effects()).hasSize(RetentionRules.MAX_FORGOTTEN_PER_COMMAND);
 
-            machine.wait(TICK).wait(TICK);
+            replica.advance(TICK).advance(TICK);
 
-            assertThat(machine.state().table().byId()).isEmpty();
+            assertThat(replica.state().table().byId()).isEmpty();
         }
 
         /** Versions before level 3 use this order, and may run alongside this one (S18). */
         @Test
         void forgetsTheOldestFirstWhetherAcknowledgedOrNot() {
-            Machine machine = Machine.after(abort(prepared("1"))).wait(TICK);
-            for (int i = 0; i < RetentionRules.MAX_FORGOTTEN_AT_ONCE; i++) {
-                machine.apply(new Command.DecideAbort(
-                        Given.id(Given.START.millis(), 2 + i), AbortReason.REQUESTED, null, List.of()));
+            TestReplica replica = TestReplica.after(abort(prepared("1"))).advance(TICK);
+            for (int i = 0; i < RetentionRules.MAX_FORGOTTEN_PER_COMMAND; i++) {
+                replica.apply(new Command.DecideAbort(
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), 2 + i), AbortReason.REQUESTED, null, List.of()));
             }
 
-            machine.wait(RETENTION.plus(TICK));
+            replica.advance(RETENTION.plus(TICK));
 
-            assertThat(machine.effects())
-                    .hasSize(RetentionRules.MAX_FORGOTTEN_AT_ONCE)
+            assertThat(replica.effects())
+                    .hasSize(RetentionRules.MAX_FORGOTTEN_PER_COMMAND)
                     .startsWith(new Effect.Forgotten(ID));
         }
     }
@@ -186,7 +186,7 @@ class ForgettingTest {
             assertThatThrownBy(() -> CoordinatorState.restore(
                             Policy.DEFAULT,
                             LogTime.ZERO,
-                            Given.START,
+                            TransactionFixtures.START,
                             LogTime.ZERO,
                             ClusterNodes.NONE,
                             List.of(),

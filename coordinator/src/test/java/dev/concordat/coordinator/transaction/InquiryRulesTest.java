@@ -1,13 +1,13 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.inquireExpired;
-import static dev.concordat.coordinator.transaction.Given.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.inquireExpired;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.AbortReason;
@@ -30,90 +30,90 @@ class InquiryRulesTest {
 
         @Test
         void isPendingWhileTheBranchHasNotExpired() {
-            assertThat(new Machine().wait(Duration.ZERO).state().outcomeOf(ID, ONE, null))
+            assertThat(new TestReplica().advance(Duration.ZERO).state().outcomeOf(ID, ONE, null))
                     .isEqualTo(Outcome.PENDING);
         }
 
         @Test
         void expiredBranchAbortsTheTransactionDurablyBeforeTheReply() {
-            Machine machine = new Machine();
+            TestReplica replica = new TestReplica();
 
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
-            assertThat(((Aborted) machine.transaction()).reason()).isEqualTo(AbortReason.IN_DOUBT_INQUIRY);
-            assertThat(machine.apply(commit(prepared("1"))))
-                    .isEqualTo(new Reply.Accepted(machine.transaction(), false));
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
+            assertThat(((Aborted) replica.transaction()).reason()).isEqualTo(AbortReason.IN_DOUBT_INQUIRY);
+            assertThat(replica.apply(commit(prepared("1"))))
+                    .isEqualTo(new Reply.Accepted(replica.transaction(), false));
         }
 
         @Test
         void tooOldIdentifierReturnsAbortWithoutAnEntry() {
-            Machine machine = new Machine().wait(Policy.DEFAULT.maxLifetime().plusMillis(1));
+            TestReplica replica = new TestReplica().advance(Policy.DEFAULT.maxLifetime().plusMillis(1));
 
-            assertThat(machine.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.ABORT);
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
-            assertThat(machine.state().find(ID)).isNull();
+            assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.ABORT);
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
+            assertThat(replica.state().find(ID)).isNull();
         }
 
         @Test
         void anIdentifierFromTheFutureIsRejectedAndNotStored() {
-            TransactionId ahead = Given.id(Given.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
-            Machine machine = new Machine();
+            TransactionId ahead = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
+            TestReplica replica = new TestReplica();
 
-            assertThat(machine.reject(new Command.InquireExpired(ahead, ONE)))
+            assertThat(replica.reject(new Command.InquireExpired(ahead, ONE)))
                     .isEqualTo(new Rejection.IdFromTheFuture(ahead));
-            assertThat(machine.state().find(ahead)).isNull();
+            assertThat(replica.state().find(ahead)).isNull();
         }
     }
 
     @Nested
-    class ActiveOne {
+    class WhenActive {
 
         @Test
         void isPendingHoweverLongTheBranchHasWaited() {
-            Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Policy.DEFAULT.maxLifetime());
+            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(Policy.DEFAULT.maxLifetime());
 
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.PENDING));
-            assertThat(machine.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.PENDING);
-            assertThat(machine.transaction()).isInstanceOf(Active.class);
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.PENDING));
+            assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.PENDING);
+            assertThat(replica.transaction()).isInstanceOf(Active.class);
         }
     }
 
     @Nested
-    class DecidedOne {
+    class WhenDecided {
 
         @Test
         void returnsCommitForItsBranchesAndAbortForAnyOther() {
-            Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("2"));
+            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("2"));
 
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.COMMIT));
-            assertThat(machine.apply(inquireExpired("9"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
-            assertThat(machine.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.COMMIT);
-            assertThat(machine.state().outcomeOf(ID, NINE, null)).isEqualTo(Outcome.ABORT);
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.COMMIT));
+            assertThat(replica.apply(inquireExpired("9"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
+            assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.COMMIT);
+            assertThat(replica.state().outcomeOf(ID, NINE, null)).isEqualTo(Outcome.ABORT);
         }
 
         @Test
         void returnsAbortForAnotherParticipantsDuplicateOfACommittedBranch() {
-            Machine machine = Machine.after(commit(prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1")));
 
-            assertThat(machine.state().outcomeOf(ID, ONE, new ParticipantName("bank-1")))
+            assertThat(replica.state().outcomeOf(ID, ONE, new ParticipantName("bank-1")))
                     .isEqualTo(Outcome.COMMIT);
-            assertThat(machine.state().outcomeOf(ID, ONE, new ParticipantName("ledger")))
+            assertThat(replica.state().outcomeOf(ID, ONE, new ParticipantName("ledger")))
                     .isEqualTo(Outcome.ABORT);
         }
 
         @Test
         void returnsAbortForEveryBranchOfAnAbortedTransaction() {
-            Machine machine = Machine.after(abort(prepared("1")));
+            TestReplica replica = TestReplica.after(abort(prepared("1")));
 
-            assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
-            assertThat(machine.state().outcomeOf(ID, NINE, null)).isEqualTo(Outcome.ABORT);
+            assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
+            assertThat(replica.state().outcomeOf(ID, NINE, null)).isEqualTo(Outcome.ABORT);
         }
 
         @Test
         void returnsTheDecisionEvenForABranchResolvedOtherwise() {
-            Resolution gone = new Resolution(Resolution.Found.ABORTED, "it is not there", "bob");
-            Machine machine = Machine.after(commit(prepared("1")), new Command.Resolve(ID, ONE, gone));
+            Resolution gone = new Resolution(Resolution.VerifiedOutcome.ABORTED, "it is not there", "bob");
+            TestReplica replica = TestReplica.after(commit(prepared("1")), new Command.Resolve(ID, ONE, gone));
 
-            assertThat(machine.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.COMMIT);
+            assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.COMMIT);
         }
     }
 }

@@ -26,19 +26,19 @@ public final class LiveHeap {
 
     /**
      * Returns the size of the supplied objects, as the heap difference after their release. Objects of an earlier test
-     * that are freed at that moment inflate the result, so a result above {@code most} is measured again, at most
+     * that are freed at that moment inflate the result, so a result above {@code max} is measured again, at most
      * twice.
      */
-    public static long of(Supplier<List<Object>> made, long most) throws JMException {
-        long least = Long.MAX_VALUE;
-        for (int i = 0; i < MOST_TRIES && least > most; i++) {
-            least = Math.min(least, bytesWith(made) - bytes());
+    public static long of(Supplier<List<Object>> created, long max) throws JMException {
+        long min = Long.MAX_VALUE;
+        for (int i = 0; i < MOST_TRIES && min > max; i++) {
+            min = Math.min(min, bytesWith(created) - bytes());
         }
-        return least;
+        return min;
     }
 
-    private static long bytesWith(Supplier<List<Object>> made) throws JMException {
-        List<Object> held = made.get();
+    private static long bytesWith(Supplier<List<Object>> created) throws JMException {
+        List<Object> held = created.get();
         try {
             return bytes();
         } finally {

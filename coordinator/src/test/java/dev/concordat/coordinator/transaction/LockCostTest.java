@@ -25,7 +25,7 @@ class LockCostTest {
     private long comparisons;
     private long limit = Long.MAX_VALUE;
     private long requests;
-    private LogTime now = Given.START;
+    private LogTime now = TransactionFixtures.START;
     private CoordinatorState state = CoordinatorState.empty()
             .withLocks(new LockTable(
                     new HeldLocks(
@@ -44,7 +44,7 @@ class LockCostTest {
     @ValueSource(booleans = {false, true})
     void queueForASharedFreeLockTakesLogarithmicStepsPerCommand(boolean upgraded) {
         if (upgraded) {
-            Given.upgrade().forEach(this::apply);
+            TransactionFixtures.upgrade().forEach(this::apply);
         }
         limit = 100 * LOG_N;
         IntStream.range(0, N).forEach(i -> lock(i, "customer:" + i));
@@ -62,7 +62,7 @@ class LockCostTest {
 
     @Test
     void ringOfHoldersThatShareAFreeLockTakesOnePassPerCommand() {
-        Given.upgrade().forEach(this::apply);
+        TransactionFixtures.upgrade().forEach(this::apply);
         limit = 20L * N * LOG_N;
         IntStream.range(0, N).forEach(i -> lock(i, "own:" + i));
         IntStream.range(0, N).forEach(i -> lock(i, "merchant", "own:" + (i + 1) % N));
@@ -74,14 +74,14 @@ class LockCostTest {
 
     @Test
     void holdersThatAllPassWaitersInOneCommandShareOnePass() {
-        Given.upgrade().forEach(this::apply);
+        TransactionFixtures.upgrade().forEach(this::apply);
         limit = 50L * N * LOG_N;
         for (int i = 0; i < N; i++) {
             apply(new Command.Locking(
                     ++requests,
                     new LockOperation.AcquireTimed(
                             new LockName("timed:" + i),
-                            new LockHolder.Timed("job", Header.NO_NAME),
+                            new LockHolder.Timed("job", Header.ANONYMOUS),
                             Duration.ofSeconds(1),
                             Duration.ZERO)));
             lock(i, "own:" + i);
@@ -100,7 +100,7 @@ class LockCostTest {
 
     @Test
     void holderPassesAChainOfReservationsInOnePass() {
-        Given.upgrade().forEach(this::apply);
+        TransactionFixtures.upgrade().forEach(this::apply);
         limit = 10L * N * LOG_N;
         lock(0, "link:0");
         IntStream.rangeClosed(1, N).forEach(i -> lock(i, "link:" + (i - 1), "link:" + i));
@@ -129,7 +129,7 @@ class LockCostTest {
     }
 
     private static TransactionId id(int number) {
-        return Given.id(Given.START.millis() + number, 0);
+        return TransactionFixtures.id(TransactionFixtures.START.millis() + number, 0);
     }
 
     private void lock(int transaction, String... names) {

@@ -6,28 +6,28 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /** State machines that each break one rule of locks. */
-public enum LockMutant implements Core {
+public enum LockMutant implements StateMachineVariant {
     RELEASES_LOCKS_AT_THE_DECISION("R11") {
         @Override
         CoordinatorState afterwards(CoordinatorState state) {
-            return releasing(state, known -> known instanceof Undelivered);
+            return releasing(state, existing -> existing instanceof Undelivered);
         }
     },
     RELEASES_AN_OVERDUE_HOLDER_WITHOUT_ABORTING("R11") {
         @Override
         CoordinatorState afterwards(CoordinatorState state) {
-            return releasing(state, known -> known instanceof Active active && active.isExpired(state.now()));
+            return releasing(state, existing -> existing instanceof Active active && active.isExpired(state.now()));
         }
     },
     KEEPS_THE_LOCKS_OF_A_FORGOTTEN_ABORT("R11") {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             boolean forgets = step.effects().stream()
                     .anyMatch(effect -> effect instanceof Effect.Forgotten forgotten
                             && state.locks().isHolder(forgotten.transaction()));
             return forgets
-                    ? new Transition(step.state().withLocks(state.locks()), new Reply.Noted(), step.effects())
+                    ? new Transition(step.state().withLocks(state.locks()), new Reply.NoResult(), step.effects())
                     : step;
         }
     },
@@ -53,21 +53,21 @@ public enum LockMutant implements Core {
     },
     RELEASES_WITH_ANY_TOKEN("S26") {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             if (command instanceof Command.Locking locking
                     && locking.operation() instanceof LockOperation.Release release
                     && state.locks().find(release.name()) != null) {
                 Lock lock = Objects.requireNonNull(state.locks().find(release.name()));
                 LockOperation forced = new LockOperation.Release(lock.name(), lock.token(), release.principal(), null);
-                return super.apply(state, new Command.Locking(locking.request(), forced), stamp);
+                return super.apply(state, new Command.Locking(locking.request(), forced), timestamp);
             }
-            return super.apply(state, command, stamp);
+            return super.apply(state, command, timestamp);
         }
     },
     LETS_A_NEW_REQUEST_PASS_THE_QUEUE("R13") {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (!(command instanceof Command.Locking locking)
                     || !step.state().locks().isWaiting(locking.request())) {
                 return step;
@@ -108,8 +108,8 @@ public enum LockMutant implements Core {
     }
 
     @Override
-    public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-        Transition step = Protocol.apply(state, command, stamp);
+    public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+        Transition step = Protocol.apply(state, command, timestamp);
         return new Transition(afterwards(step.state()), step.reply(), step.effects());
     }
 
@@ -123,6 +123,6 @@ public enum LockMutant implements Core {
                         && holders.test(Objects.requireNonNull(state.find(holder.id()))))
                 .map(Lock::name)
                 .toList();
-        return LockGrants.end(state, names, List.of());
+        return LockGrants.releaseAndGrant(state, names, List.of());
     }
 }

@@ -22,13 +22,13 @@ class LockOrderTest {
     void levelSixGrantsExactlyAsTheReleasedVersion() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
-            Machine machine = new Machine();
+            TestReplica replica = new TestReplica();
             for (int step = 0; step < 120; step++) {
-                LockTable before = machine.state().locks();
+                LockTable before = replica.state().locks();
                 Command command = next(random, step);
-                Reply reply = machine.apply(command);
+                Reply reply = replica.apply(command);
                 LockTable expected = reply instanceof Reply.Rejected ? before : granted(changed(before, command));
-                assertThat(machine.state().locks().with(before.recent()))
+                assertThat(replica.state().locks().with(before.recent()))
                         .as("seed %d, step %d", seed, step)
                         .isEqualTo(expected);
             }
@@ -39,12 +39,12 @@ class LockOrderTest {
     void levelSevenGrantsWhateverLevelSixWouldAndEveryOtherWaiterHasAnEdge() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
-            Machine machine = new Machine();
-            Given.upgrade().forEach(machine::apply);
+            TestReplica replica = new TestReplica();
+            TransactionFixtures.upgrade().forEach(replica::apply);
             for (int step = 0; step < 120; step++) {
-                machine.apply(next(random, step));
-                LockTable locks = machine.state().locks();
-                Set<Long> blocked = LockWaits.of(locks, machine.state().table().unfinished()).stream()
+                replica.apply(next(random, step));
+                LockTable locks = replica.state().locks();
+                Set<Long> blocked = LockWaits.of(locks, replica.state().table().unfinished()).stream()
                         .map(LockWait::request)
                         .collect(Collectors.toSet());
                 assertThat(granted(locks)).as("seed %d, step %d", seed, step).isSameAs(locks);
@@ -54,14 +54,14 @@ class LockOrderTest {
     }
 
     private static Command next(Random random, int step) {
-        TransactionId id = Given.id(Given.START.millis(), step / 6 + random.nextInt(8));
+        TransactionId id = TransactionFixtures.id(TransactionFixtures.START.millis(), step / 6 + random.nextInt(8));
         List<LockName> names = random.ints(1L + random.nextInt(3), 0, 12)
                 .mapToObj(i -> new LockName("n" + i))
                 .toList();
         return switch (random.nextInt(10)) {
             case 0, 1 ->
                 new Command.DecideAbort(
-                        Given.id(Given.START.millis(), step / 6), AbortReason.REQUESTED, null, List.of());
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), step / 6), AbortReason.REQUESTED, null, List.of());
             case 2, 3 -> new Command.Locking(step - 1L - random.nextInt(20), new LockOperation.StopWaiting());
             default ->
                 new Command.Locking(
@@ -79,8 +79,8 @@ class LockOrderTest {
                         acquire.holder(),
                         acquire.names(),
                         null,
-                        Given.START,
-                        Given.START.plus(HOUR)));
+                        TransactionFixtures.START,
+                        TransactionFixtures.START.plus(HOUR)));
             }
             LockWaiter waiter = before.queue().byRequest().get(locking.request());
             return waiter == null ? before : before.without(waiter);
@@ -107,7 +107,7 @@ class LockOrderTest {
                     if (table.find(name) == null) {
                         LockCounters counters = table.counters().next(LogTime.ZERO);
                         table = table.with(counters)
-                                .with(new Lock(name, waiter.holder(), counters.lastToken(), Given.START, null));
+                                .with(new Lock(name, waiter.holder(), counters.lastToken(), TransactionFixtures.START, null));
                     }
                 }
                 return granted(table);

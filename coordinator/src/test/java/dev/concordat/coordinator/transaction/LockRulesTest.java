@@ -22,7 +22,7 @@ class LockRulesTest {
     private static final LockName B = new LockName("b");
     private static final LockName C = new LockName("c");
 
-    private final Machine machine = new Machine();
+    private final TestReplica replica = new TestReplica();
     private long requests;
 
     @Test
@@ -31,12 +31,12 @@ class LockRulesTest {
         assertThat(lock(2, A, B)).isInstanceOf(LockResult.Queued.class);
         assertThat(lock(3, B)).isInstanceOf(LockResult.Queued.class);
 
-        assertThat(LockWaits.of(machine.state().locks(), Set.of(id(1), id(3))))
+        assertThat(LockWaits.of(replica.state().locks(), Set.of(id(1), id(3))))
                 .containsExactly(
                         new LockWait(3, LockWait.Vertex.of(id(3)), B, new LockWait.Vertex(id(2), 2L)),
                         new LockWait(2, new LockWait.Vertex(id(2), 2L), A, LockWait.Vertex.of(id(1))));
-        machine.apply(new Command.Locking(2, new LockOperation.StopWaiting()));
-        assertThat(machine.state().locks().isHolder(id(3))).isTrue();
+        replica.apply(new Command.Locking(2, new LockOperation.StopWaiting()));
+        assertThat(replica.state().locks().isHolder(id(3))).isTrue();
     }
 
     @Test
@@ -55,9 +55,9 @@ class LockRulesTest {
         lock(3, A);
         lock(2, A);
 
-        machine.apply(new Command.DecideCommit(id(1), List.of()));
+        replica.apply(new Command.DecideCommit(id(1), List.of()));
 
-        assertThat(machine.state().locks().waiters())
+        assertThat(replica.state().locks().waiters())
                 .extracting(LockWaiter::holder)
                 .containsExactly(new LockHolder.Transaction(id(3)));
     }
@@ -67,19 +67,19 @@ class LockRulesTest {
         take(A, "first", Duration.ofSeconds(50));
         take(A, "second", Duration.ofSeconds(5));
 
-        machine.wait(Duration.ofSeconds(50));
+        replica.advance(Duration.ofSeconds(50));
 
-        assertThat(machine.state().locks().locks())
+        assertThat(replica.state().locks().locks())
                 .extracting(Lock::expiresAt)
-                .containsExactly(Given.START.plus(Duration.ofSeconds(55)));
+                .containsExactly(TransactionFixtures.START.plus(Duration.ofSeconds(55)));
     }
 
     @Test
     void aRequestThatArrivesAfterItsCancellationAcquiresNothing() {
-        machine.apply(new Command.Locking(1, new LockOperation.StopWaiting()));
+        replica.apply(new Command.Locking(1, new LockOperation.StopWaiting()));
 
         assertThat(take(A, "late", MINUTE)).isInstanceOf(LockResult.Held.class);
-        assertThat(machine.state().locks().isIdle()).isTrue();
+        assertThat(replica.state().locks().isIdle()).isTrue();
     }
 
     @Test
@@ -100,13 +100,13 @@ class LockRulesTest {
     @Test
     void aRestoreKeepsOnlyTheLocksOfDecidedTransactions() {
         lock(1, A);
-        machine.apply(new Command.DecideCommit(id(1), List.of(Given.prepared("1"))));
+        replica.apply(new Command.DecideCommit(id(1), List.of(TransactionFixtures.prepared("1"))));
         lock(2, B);
         take(C, "timed", MINUTE);
         lock(3, A);
 
         LockTable restored =
-                machine.state().restoredFromBackup(Given.START.plus(MINUTE)).locks();
+                replica.state().restoredFromBackup(TransactionFixtures.START.plus(MINUTE)).locks();
 
         assertThat(restored.locks()).extracting(Lock::name).containsExactly(A);
         assertThat(restored.waiters()).isEmpty();
@@ -122,32 +122,32 @@ class LockRulesTest {
     @ValueSource(booleans = {false, true})
     void unfinishedAbortKeepsItsLocksBeyondTheRetention(boolean upgradedFirst) {
         if (upgradedFirst) {
-            Given.upgrade().forEach(machine::apply);
+            TransactionFixtures.upgrade().forEach(replica::apply);
         }
         lock(1, A);
-        machine.apply(Given.abort(Given.prepared("1")));
-        Given.upgrade().forEach(machine::apply);
-        machine.apply(Given.failure("1"));
+        replica.apply(TransactionFixtures.abort(TransactionFixtures.prepared("1")));
+        TransactionFixtures.upgrade().forEach(replica::apply);
+        replica.apply(TransactionFixtures.failure("1"));
 
-        machine.wait(Given.RETENTION.multipliedBy(3));
-        assertThat(machine.state().locks().isHolder(id(1))).isTrue();
+        replica.advance(TransactionFixtures.RETENTION.multipliedBy(3));
+        assertThat(replica.state().locks().isHolder(id(1))).isTrue();
 
-        machine.apply(Given.acknowledge("1"));
-        assertThat(machine.state().locks().isIdle()).isTrue();
-        assertThat(machine.wait(Given.RETENTION.multipliedBy(2)).state().isForgotten(id(1)))
+        replica.apply(TransactionFixtures.acknowledge("1"));
+        assertThat(replica.state().locks().isIdle()).isTrue();
+        assertThat(replica.advance(TransactionFixtures.RETENTION.multipliedBy(2)).state().isForgotten(id(1)))
                 .isTrue();
     }
 
     @Test
     void tokensRiseWhenALockMovesToAnotherClusterAndBack() {
-        Machine other = new Machine();
+        TestReplica other = new TestReplica();
         List<Long> tokens = new ArrayList<>();
-        for (Machine cluster : List.of(machine, machine, other, other, other, other, machine)) {
-            Given.upgrade().forEach(cluster::apply);
-            cluster.setClock(Given.START.plus(MINUTE.multipliedBy(tokens.size())));
+        for (TestReplica cluster : List.of(replica, replica, other, other, other, other, replica)) {
+            TransactionFixtures.upgrade().forEach(cluster::apply);
+            cluster.setClock(TransactionFixtures.START.plus(MINUTE.multipliedBy(tokens.size())));
             cluster.apply(new Command.Locking(
                     ++requests,
-                    new LockOperation.AcquireTimed(A, new LockHolder.Timed("job", Header.NO_NAME), MINUTE, MINUTE)));
+                    new LockOperation.AcquireTimed(A, new LockHolder.Timed("job", Header.ANONYMOUS), MINUTE, MINUTE)));
             tokens.add(cluster.state().locks().counters().lastToken());
         }
 
@@ -155,7 +155,7 @@ class LockRulesTest {
     }
 
     private static TransactionId id(int number) {
-        return Given.id(Given.START.millis(), number);
+        return TransactionFixtures.id(TransactionFixtures.START.millis(), number);
     }
 
     private LockResult lock(int transaction, LockName... names) {
@@ -164,10 +164,10 @@ class LockRulesTest {
     }
 
     private LockResult take(LockName name, String holder, Duration ttl) {
-        return apply(new LockOperation.AcquireTimed(name, new LockHolder.Timed(holder, Header.NO_NAME), ttl, MINUTE));
+        return apply(new LockOperation.AcquireTimed(name, new LockHolder.Timed(holder, Header.ANONYMOUS), ttl, MINUTE));
     }
 
     private LockResult apply(LockOperation operation) {
-        return ((Reply.OfLocks) machine.apply(new Command.Locking(++requests, operation))).result();
+        return ((Reply.OfLocks) replica.apply(new Command.Locking(++requests, operation))).result();
     }
 }

@@ -19,21 +19,21 @@ final class LockRun {
     private static final int STEPS = 200;
     private static final Duration LIFETIME = Duration.ofSeconds(20);
 
-    private final Core core;
+    private final StateMachineVariant core;
     private final SplittableRandom random;
     private final LockChecks checks = new LockChecks();
     private final List<Command> sent = new ArrayList<>();
     private final List<TransactionId> transactions = new ArrayList<>();
     private CoordinatorState state = CoordinatorState.empty();
-    private long wall = Given.START.millis();
+    private long wall = TransactionFixtures.START.millis();
 
-    private LockRun(Core core, long seed) {
+    private LockRun(StateMachineVariant core, long seed) {
         this.core = core;
         this.random = new SplittableRandom(seed);
     }
 
-    /** Runs one seed, and throws {@link Violated} if a rule is broken. */
-    static void run(Core core, long seed) {
+    /** Runs one seed, and throws {@link PropertyViolation} if a rule is broken. */
+    static void run(StateMachineVariant core, long seed) {
         new LockRun(core, seed).run();
     }
 
@@ -45,7 +45,7 @@ final class LockRun {
         for (int step = 0; step < STEPS; step++) {
             wall += random.nextInt(40) == 0 ? random.nextLong(-5_000, 15_000) : random.nextLong(200);
             if (step == upgradeAt) {
-                Given.upgrade().forEach(this::apply);
+                TransactionFixtures.upgrade().forEach(this::apply);
             }
             backup = step == backupAt ? state : backup;
             if (step == backupAt + STEPS / 4 && random.nextBoolean()) {
@@ -68,7 +68,7 @@ final class LockRun {
     }
 
     private Command next() {
-        LockHolder.Timed holder = new LockHolder.Timed("h" + random.nextInt(3), Header.NO_NAME);
+        LockHolder.Timed holder = new LockHolder.Timed("h" + random.nextInt(3), Header.ANONYMOUS);
         LockName name = name();
         Lock lock = state.locks().find(name);
         long token = lock == null ? 1 : lock.token() - random.nextInt(2);
@@ -80,7 +80,7 @@ final class LockRun {
                         maxWait()));
             case 3, 4 -> locking(new LockOperation.AcquireTimed(name, holder, upTo(3_000), maxWait()));
             case 5 -> locking(new LockOperation.Renew(name, holder, token, upTo(3_000)));
-            case 6 -> locking(new LockOperation.Release(name, token, Header.NO_NAME, null));
+            case 6 -> locking(new LockOperation.Release(name, token, Header.ANONYMOUS, null));
             case 7 ->
                 new Command.Locking(
                         state.locks().waitersFor(name).stream()
@@ -88,8 +88,8 @@ final class LockRun {
                                 .findFirst()
                                 .orElse(0),
                         new LockOperation.StopWaiting());
-            case 8 -> new Command.DecideCommit(transaction(), List.of(Given.prepared("1")));
-            case 9 -> new Command.DecideAbort(transaction(), AbortReason.DEADLOCK, null, List.of(Given.prepared("1")));
+            case 8 -> new Command.DecideCommit(transaction(), List.of(TransactionFixtures.prepared("1")));
+            case 9 -> new Command.DecideAbort(transaction(), AbortReason.DEADLOCK, null, List.of(TransactionFixtures.prepared("1")));
             case 10 -> new Command.AbortIfExpired(transaction());
             default -> new Command.Acknowledge(transaction(), new BranchId("1"));
         };
@@ -102,7 +102,7 @@ final class LockRun {
     /** Returns one of the latest transactions, or a new one. */
     private TransactionId transaction() {
         if (transactions.isEmpty() || random.nextInt(5) == 0) {
-            transactions.add(Given.id(wall, transactions.size()));
+            transactions.add(TransactionFixtures.id(wall, transactions.size()));
         }
         return transactions.get(Math.max(0, transactions.size() - 1 - random.nextInt(4)));
     }

@@ -19,7 +19,7 @@ class LockRunTest {
         LongStream seeds =
                 only == null ? LongStream.range(0, Integer.getInteger("concordat.seeds", SEEDS)) : LongStream.of(only);
 
-        seeds.forEach(seed -> assertThatCode(() -> LockRun.run(Core.PRODUCTION, seed))
+        seeds.forEach(seed -> assertThatCode(() -> LockRun.run(StateMachineVariant.PRODUCTION, seed))
                 .as("-Dtest=LockRunTest -Dconcordat.seed=%d", seed)
                 .doesNotThrowAnyException());
     }
@@ -35,7 +35,7 @@ class LockRunTest {
         try {
             LockRun.run(mutant, seed);
             return false;
-        } catch (Violated violation) {
+        } catch (PropertyViolation violation) {
             return violation.property().equals(mutant.violates());
         }
     }

@@ -21,7 +21,7 @@ class LogTimeTest {
 
     @Test
     void neverOverflows() {
-        for (LogTime from : new LogTime[] {LogTime.ZERO, Given.START, END, new LogTime(Long.MIN_VALUE)}) {
+        for (LogTime from : new LogTime[] {LogTime.ZERO, TransactionFixtures.START, END, new LogTime(Long.MIN_VALUE)}) {
             assertThat(from.plus(LONGEST)).isEqualTo(END);
             assertThat(from.minus(SHORTEST)).isEqualTo(END);
             assertThat(from.plus(SHORTEST)).isEqualTo(LogTime.ZERO);

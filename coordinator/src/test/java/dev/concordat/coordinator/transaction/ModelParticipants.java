@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class ModelParticipants {
 
     /** The actual state of a branch, independent of the coordinator's view. */
-    public enum Real {
+    public enum ActualState {
         IDLE,
         PREPARED,
         READ_ONLY,
@@ -26,31 +26,31 @@ public final class ModelParticipants {
         LOST
     }
 
-    private final Map<TransactionId, Map<BranchId, Real>> branches = new TreeMap<>();
+    private final Map<TransactionId, Map<BranchId, ActualState>> branches = new TreeMap<>();
 
-    public Real real(TransactionId id, BranchId branch) {
-        return of(id).getOrDefault(branch, Real.IDLE);
+    public ActualState stateOf(TransactionId id, BranchId branch) {
+        return of(id).getOrDefault(branch, ActualState.IDLE);
     }
 
-    public Map<BranchId, Real> of(TransactionId id) {
+    public Map<BranchId, ActualState> of(TransactionId id) {
         return branches.computeIfAbsent(id, ignored -> new TreeMap<>());
     }
 
-    public Map<TransactionId, Map<BranchId, Real>> all() {
+    public Map<TransactionId, Map<BranchId, ActualState>> all() {
         return branches;
     }
 
-    public void become(TransactionId id, BranchId branch, Real real) {
-        of(id).put(branch, real);
+    public void setState(TransactionId id, BranchId branch, ActualState actualState) {
+        of(id).put(branch, actualState);
     }
 
     /** Does the branch's work if it has not been done yet, and returns the vote. */
     Vote vote(TransactionId id, BranchId branch, SplittableRandom random) {
-        if (real(id, branch) == Real.IDLE) {
+        if (stateOf(id, branch) == ActualState.IDLE) {
             int luck = random.nextInt(20);
-            become(id, branch, luck < 16 ? Real.PREPARED : luck < 19 ? Real.READ_ONLY : Real.ABORTED);
+            setState(id, branch, luck < 16 ? ActualState.PREPARED : luck < 19 ? ActualState.READ_ONLY : ActualState.ABORTED);
         }
-        return switch (real(id, branch)) {
+        return switch (stateOf(id, branch)) {
             case READ_ONLY -> Vote.READ_ONLY;
             case ABORTED -> Vote.REFUSED;
             case IDLE, PREPARED, COMMITTED, LOST -> Vote.PREPARED;
@@ -58,27 +58,27 @@ public final class ModelParticipants {
     }
 
     /** Receives a decision, which may be a duplicate or late. */
-    void carryOut(Delivery delivery) {
-        Real real = real(delivery.transaction(), delivery.branch());
+    void execute(Delivery delivery) {
+        ActualState actualState = stateOf(delivery.transaction(), delivery.branch());
         boolean commit = delivery.decision() == Decision.COMMIT;
-        Real wanted = commit ? Real.COMMITTED : Real.ABORTED;
+        ActualState filter = commit ? ActualState.COMMITTED : ActualState.ABORTED;
         boolean possible =
-                switch (real) {
+                switch (actualState) {
                     case PREPARED -> true;
-                    case COMMITTED, ABORTED -> real == wanted;
+                    case COMMITTED, ABORTED -> actualState == filter;
                     case IDLE -> !commit;
                     case READ_ONLY, LOST -> !commit;
                 };
-        Oracle.require(possible, "S1: " + delivery + " reached a branch that is " + real);
-        if (real != Real.READ_ONLY) {
-            become(delivery.transaction(), delivery.branch(), wanted);
+        Oracle.require(possible, "S1: " + delivery + " reached a branch that is " + actualState);
+        if (actualState != ActualState.READ_ONLY) {
+            setState(delivery.transaction(), delivery.branch(), filter);
         }
     }
 
     /** Receives the result of an inquiry. A branch that is no longer in doubt ignores it. */
-    void learn(TransactionId id, BranchId branch, Outcome outcome) {
-        if (real(id, branch) == Real.PREPARED && outcome != Outcome.PENDING) {
-            become(id, branch, outcome == Outcome.COMMIT ? Real.COMMITTED : Real.ABORTED);
+    void applyOutcome(TransactionId id, BranchId branch, Outcome outcome) {
+        if (stateOf(id, branch) == ActualState.PREPARED && outcome != Outcome.PENDING) {
+            setState(id, branch, outcome == Outcome.COMMIT ? ActualState.COMMITTED : ActualState.ABORTED);
         }
     }
 }

@@ -12,71 +12,71 @@ import java.util.function.UnaryOperator;
 import org.pcollections.TreePSet;
 
 /** State machines that each break one protocol rule. The random runs must detect every one of them. */
-public enum Mutant implements Core {
+public enum Mutant implements StateMachineVariant {
     FORGETS_AN_UNACKNOWLEDGED_COMMIT {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            return forgetting(super.apply(state, command, stamp), known -> known instanceof Committing);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            return forgetting(super.apply(state, command, timestamp), existing -> existing instanceof Committing);
         }
     },
-    FORGETS_WHAT_AN_OPERATOR_RESOLVED {
+    FORGETS_RESOLVED_TRANSACTION {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return forgetting(
-                    super.apply(state, command, stamp),
-                    known -> known instanceof Finished finished && finished.isResolvedByOperator());
+                    super.apply(state, command, timestamp),
+                    existing -> existing instanceof Finished finished && finished.isResolvedByOperator());
         }
     },
-    LETS_ANYBODY_DECIDE {
+    SKIPS_OWNER_CHECK {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             boolean refused = step.reply() instanceof Reply.Rejected rejected
                     && rejected.rejection() instanceof Rejection.NotOwner;
-            return refused ? super.apply(state, Given.by(null, command), stamp) : step;
+            return refused ? super.apply(state, TransactionFixtures.by(null, command), timestamp) : step;
         }
     },
     LETS_THE_LAST_DECISION_WIN {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            boolean again =
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            boolean repeated =
                     command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Undelivered;
-            return super.apply(again ? without(state, ((Command.DecideAbort) command).id()) : state, command, stamp);
+            return super.apply(repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
         }
     },
     ABORTS_AFTER_THE_LAST_ACKNOWLEDGEMENT {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            boolean again = command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Committed;
-            return super.apply(again ? without(state, ((Command.DecideAbort) command).id()) : state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            boolean repeated = command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Committed;
+            return super.apply(repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
         }
     },
     COMMITS_WITHOUT_ALL_VOTES {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.DecideCommit commit
                     && step.reply() instanceof Reply.Rejected rejected
                     && rejected.rejection() instanceof Rejection.VotesMissing missing) {
                 List<BranchSpec> voted = new ArrayList<>(commit.branches());
                 voted.removeIf(branch -> branch.vote() == null);
                 missing.branches().forEach(branch -> voted.add(branch.spec().withVote(Vote.PREPARED)));
-                return super.apply(state, new Command.DecideCommit(commit.id(), voted), stamp);
+                return super.apply(state, new Command.DecideCommit(commit.id(), voted), timestamp);
             }
             return step;
         }
     },
     COMMITS_AFTER_THE_DEADLINE {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.DecideCommit commit
                     && state.find(commit.id()) instanceof Active active
                     && step.state().find(commit.id()) instanceof Decided late
                     && late.decision() == Decision.ABORT) {
                 Header endless = new Header(active.id(), null, new LogTime(Long.MAX_VALUE), null);
                 Transition broken = super.apply(
-                        with(state, new Active(endless, active.branches(), active.timeline())), command, stamp);
+                        with(state, new Active(endless, active.branches(), active.timeline())), command, timestamp);
                 return broken.reply() instanceof Reply.Rejected ? step : broken;
             }
             return step;
@@ -84,8 +84,8 @@ public enum Mutant implements Core {
     },
     COUNTS_THE_HORIZON_FROM_THE_LIFETIME_ALONE {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             CoordinatorState next = step.state();
             LogTime horizon = next.now().minus(next.policy().maxLifetime());
             return new Transition(
@@ -101,10 +101,10 @@ public enum Mutant implements Core {
                     step.effects());
         }
     },
-    DECIDES_A_FORGOTTEN_IDENTIFIER_ANEW {
+    DECIDES_FORGOTTEN_ID_AGAIN {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.DecideAbort abort && step.reply() instanceof Reply.Rejected rejected) {
                 return rejected.rejection() instanceof Rejection.OutcomeForgotten
                         ? decidedAnew(step.state(), abort.id())
@@ -113,51 +113,51 @@ public enum Mutant implements Core {
             return step;
         }
     },
-    ANSWERS_AN_INQUIRY_WITHOUT_AN_ENTRY {
+    RESPONDS_TO_INQUIRY_WITHOUT_ENTRY {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             if (command instanceof Command.InquireExpired inquiry && state.find(inquiry.id()) == null) {
-                return new Transition(state, new Reply.Answered(Outcome.ABORT), List.of());
+                return new Transition(state, new Reply.InquiryOutcome(Outcome.ABORT), List.of());
             }
-            return super.apply(state, command, stamp);
+            return super.apply(state, command, timestamp);
         }
     },
-    ANSWERS_ABORT_OF_AN_ACTIVE_TRANSACTION {
+    REPORTS_ACTIVE_AS_ABORTED {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             if (command instanceof Command.InquireExpired inquiry && state.find(inquiry.id()) instanceof Active) {
-                return new Transition(state, new Reply.Answered(Outcome.ABORT), List.of());
+                return new Transition(state, new Reply.InquiryOutcome(Outcome.ABORT), List.of());
             }
-            return super.apply(state, command, stamp);
+            return super.apply(state, command, timestamp);
         }
     },
-    TAKES_ONE_ACKNOWLEDGEMENT_FOR_ALL {
+    COMPLETES_ON_FIRST_ACK {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.Acknowledge acknowledged
                     && step.state().find(acknowledged.id()) instanceof Undelivered undelivered) {
-                Branch open = undelivered.branches().where(Branch::isOpen).getFirst();
-                return super.apply(step.state(), new Command.Acknowledge(acknowledged.id(), open.id()), stamp);
+                Branch open = undelivered.branches().filter(Branch::isOpen).getFirst();
+                return super.apply(step.state(), new Command.Acknowledge(acknowledged.id(), open.id()), timestamp);
             }
             return step;
         }
     },
-    TAKES_A_HAZARD_FOR_AN_ACKNOWLEDGEMENT {
+    TREATS_HAZARD_AS_ACK {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return super.apply(
                     state,
                     command instanceof Command.ReportHazard hazard
                             ? new Command.Acknowledge(hazard.id(), hazard.branch())
                             : command,
-                    stamp);
+                    timestamp);
         }
     },
-    LETS_A_BRANCH_IN_AFTER_THE_DECISION {
+    ENLISTS_AFTER_DECISION {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.Enlist enlist
                     && step.state().find(enlist.id()) instanceof Aborting decided
                     && decided.branches().merge(List.of(enlist.branch())) instanceof Branches.Merge.Merged merged) {
@@ -169,38 +169,38 @@ public enum Mutant implements Core {
     },
     RESOLVES_WITHOUT_AN_OPERATOR {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             return command instanceof Command.ReportHazard hazard && step.reply() instanceof Reply.Accepted
-                    ? super.apply(step.state(), new Command.Resolve(hazard.id(), hazard.branch(), GIVEN_UP), stamp)
+                    ? super.apply(step.state(), new Command.Resolve(hazard.id(), hazard.branch(), GIVEN_UP), timestamp)
                     : step;
         }
     },
     DELIVERS_BEFORE_THE_DECISION {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (command instanceof Command.AbortIfExpired expire && state.find(expire.id()) instanceof Active active) {
-                Decided wished = active.abort(AbortReason.DEADLINE_PASSED, null, active.branches(), state.now());
+                Decided premature = active.abort(AbortReason.DEADLINE_PASSED, null, active.branches(), state.now());
                 return new Transition(
                         state,
                         step.reply(),
-                        DecisionRules.decided(state, wished).effects());
+                        DecisionRules.storeDecision(state, premature).effects());
             }
             return step;
         }
     },
-    SENDS_NOBODY_THE_ABORT {
+    NEVER_DELIVERS_ABORT {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             if (step.reply() instanceof Reply.Accepted accepted
                     && accepted.changed()
                     && accepted.transaction() instanceof Aborting aborting
                     && step.state().find(aborting.id()) != null) {
-                Branches told = aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
+                Branches reported = aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
                 return new Transition(
-                        with(step.state(), aborting.with(told, aborting.timeline(), aborting.decidedAt())),
+                        with(step.state(), aborting.with(reported, aborting.timeline(), aborting.decidedAt())),
                         step.reply(),
                         List.of());
             }
@@ -209,8 +209,8 @@ public enum Mutant implements Core {
     },
     LOSES_A_DEADLINE {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             CoordinatorState next = step.state();
             TransactionTable table = next.table();
             TransactionTable without = new TransactionTable(
@@ -218,7 +218,7 @@ public enum Mutant implements Core {
                     table.unfinished(),
                     TreePSet.empty(),
                     table.retained(),
-                    table.presumed(),
+                    table.presumedAborts(),
                     table.summaries(),
                     table.lostUntil());
             return new Transition(
@@ -236,19 +236,19 @@ public enum Mutant implements Core {
     },
     SUMMARIZES_WITHOUT_THE_BRANCHES {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return summarizing(
                     state,
-                    super.apply(state, command, stamp),
+                    super.apply(state, command, timestamp),
                     outline -> new Outline(outline.name(), outline.owner(), outline.reason(), Branches.NONE));
         }
     },
     SUMMARIZES_ONE_REASON_AS_ANOTHER {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return summarizing(
                     state,
-                    super.apply(state, command, stamp),
+                    super.apply(state, command, timestamp),
                     outline -> outline.reason() == null
                             ? outline
                             : new Outline(
@@ -257,17 +257,17 @@ public enum Mutant implements Core {
     },
     SUMMARIZES_WITHOUT_THE_OWNER {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             return summarizing(
                     state,
-                    super.apply(state, command, stamp),
+                    super.apply(state, command, timestamp),
                     outline -> new Outline(outline.name(), null, outline.reason(), outline.branches()));
         }
     },
     FORGETS_SUMMARIES_EARLY {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             TransactionTable table = step.state().table().withoutOldestSummaries();
             return new Transition(step.state().withTable(table), step.reply(), step.effects());
         }
@@ -296,23 +296,23 @@ public enum Mutant implements Core {
         @Override
         public CoordinatorState restored(CoordinatorState backup, LogTime lostUntil) {
             CoordinatorState restored = super.restored(backup, lostUntil);
-            for (GlobalTransaction known : backup.table().byId().values()) {
-                restored = known instanceof Active ? with(restored, known) : restored;
+            for (GlobalTransaction existing : backup.table().byId().values()) {
+                restored = existing instanceof Active ? with(restored, existing) : restored;
             }
             return restored;
         }
     },
-    ANSWERS_ABORT_OF_WHAT_A_RESTORE_LOST {
+    REPORTS_LOST_OUTCOME_AS_ABORTED {
         @Override
-        public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-            Transition step = super.apply(state, command, stamp);
+        public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+            Transition step = super.apply(state, command, timestamp);
             return command instanceof Command.InquireExpired inquiry && state.isLost(inquiry.id())
-                    ? new Transition(step.state(), new Reply.Answered(Outcome.ABORT), step.effects())
+                    ? new Transition(step.state(), new Reply.InquiryOutcome(Outcome.ABORT), step.effects())
                     : step;
         }
     };
 
-    private static final Resolution GIVEN_UP = new Resolution(Resolution.Found.ABORTED, "given up", "nobody");
+    private static final Resolution GIVEN_UP = new Resolution(Resolution.VerifiedOutcome.ABORTED, "given up", "nobody");
 
     @Override
     public CoordinatorState restored(CoordinatorState backup, LogTime lostUntil) {
@@ -320,8 +320,8 @@ public enum Mutant implements Core {
     }
 
     @Override
-    public Transition apply(CoordinatorState state, Command command, LogTime stamp) {
-        return PRODUCTION.apply(state, command, stamp);
+    public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
+        return PRODUCTION.apply(state, command, timestamp);
     }
 
     @Override
@@ -360,15 +360,15 @@ public enum Mutant implements Core {
         }
         List<Summary> summaries = table.summaries().blocks().stream()
                 .flatMap(block -> block.all().stream())
-                .map(known ->
-                        new Summary(known.packed(), known.decidedAt(), known.completedAt(), as.apply(known.outline())))
+                .map(existing ->
+                        new Summary(existing.packed(), existing.decidedAt(), existing.completedAt(), as.apply(existing.outline())))
                 .toList();
         TransactionTable broken = new TransactionTable(
                 table.byId(),
                 table.unfinished(),
                 table.deadlines(),
                 table.retained(),
-                table.presumed(),
+                table.presumedAborts(),
                 Summaries.of(SummaryBlock.of(summaries)),
                 table.lostUntil());
         return new Transition(step.state().withTable(broken), step.reply(), step.effects());
@@ -377,11 +377,11 @@ public enum Mutant implements Core {
     /** Forgets an old transaction that the protocol would keep, in the same form as regular forgetting. */
     private static Transition forgetting(Transition step, Predicate<GlobalTransaction> which) {
         CoordinatorState state = step.state();
-        for (GlobalTransaction known : state.table().byId().values()) {
-            CoordinatorState without = without(state, known.id());
-            if (which.test(known) && without.isForgotten(known.id())) {
+        for (GlobalTransaction existing : state.table().byId().values()) {
+            CoordinatorState without = without(state, existing.id());
+            if (which.test(existing) && without.isForgotten(existing.id())) {
                 List<Effect> effects = new ArrayList<>(step.effects());
-                effects.add(new Effect.Forgotten(known.id()));
+                effects.add(new Effect.Forgotten(existing.id()));
                 return new Transition(without, step.reply(), effects);
             }
         }
@@ -390,7 +390,7 @@ public enum Mutant implements Core {
 
     private static Transition decidedAnew(CoordinatorState state, TransactionId id) {
         Decided aborted = Aborting.decide(
-                Header.carried(id, null), AbortReason.REQUESTED, null, Branches.NONE, Timeline.EMPTY, state.now());
-        return DecisionRules.decided(state, aborted);
+                Header.withoutBegin(id, null), AbortReason.REQUESTED, null, Branches.NONE, Timeline.EMPTY, state.now());
+        return DecisionRules.storeDecision(state, aborted);
     }
 }

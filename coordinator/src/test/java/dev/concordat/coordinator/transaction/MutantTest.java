@@ -9,24 +9,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that random runs detect every mutant. A run that missed a broken rule would prove nothing. */
 class MutantTest {
 
-    private static final int MOST_SEEDS = 2_000;
+    private static final int MAX_SEEDS = 2_000;
 
     @ParameterizedTest
     @EnumSource(Mutant.class)
     void randomRunsDetectTheMutant(Mutant mutant) {
-        String noticed = firstViolation(mutant);
+        String detected = firstViolation(mutant);
         System.out.println(mutant + ": "
-                + (noticed == null ? "survives" : noticed.lines().findFirst().orElse("")));
+                + (detected == null ? "survives" : detected.lines().findFirst().orElse("")));
 
-        assertThat(noticed).as(mutant + " survives " + MOST_SEEDS + " seeds").isNotNull();
+        assertThat(detected).as(mutant + " survives " + MAX_SEEDS + " seeds").isNotNull();
     }
 
-    private static @Nullable String firstViolation(Core core) {
-        for (int seed = 0; seed < MOST_SEEDS; seed++) {
+    private static @Nullable String firstViolation(StateMachineVariant core) {
+        for (int seed = 0; seed < MAX_SEEDS; seed++) {
             try {
-                RandomRun.run(core, seed, sight -> {});
+                RandomRun.run(core, seed, goal -> {});
             } catch (AssertionError failure) {
-                if (failure.getCause() instanceof Violated) {
+                if (failure.getCause() instanceof PropertyViolation) {
                     return failure.getMessage();
                 }
                 throw failure;

@@ -17,8 +17,8 @@ public final class Oracle {
 
     private final ModelParticipants participants;
     private final Map<TransactionId, Decided> decisions = new TreeMap<>();
-    private final Map<TransactionId, Set<BranchId>> abortsTold = new TreeMap<>();
-    private final Map<TransactionId, Decision> told = new TreeMap<>();
+    private final Map<TransactionId, Set<BranchId>> reportedAborts = new TreeMap<>();
+    private final Map<TransactionId, Decision> reported = new TreeMap<>();
     private final Set<TransactionId> forgotten = new TreeSet<>();
     private final Set<TransactionId> remembered = new TreeSet<>();
     private LogTime lostUntil = LogTime.ZERO;
@@ -35,12 +35,12 @@ public final class Oracle {
     void restored(CoordinatorState backup, LogTime until) {
         lostUntil = until;
         remembered.clear();
-        backup.table().byId().forEach((id, known) -> {
-            if (known instanceof Decided) {
+        backup.table().byId().forEach((id, existing) -> {
+            if (existing instanceof Decided) {
                 remembered.add(id);
             }
         });
-        backup.table().finishedSince(LogTime.ZERO).forEach(known -> remembered.add(known.id()));
+        backup.table().finishedSince(LogTime.ZERO).forEach(existing -> remembered.add(existing.id()));
         forgotten.removeAll(remembered);
     }
 
@@ -56,13 +56,13 @@ public final class Oracle {
 
     public static void require(boolean holds, String property) {
         if (!holds) {
-            throw new Violated(property);
+            throw new PropertyViolation(property);
         }
     }
 
     static void require(boolean holds, Supplier<String> property) {
         if (!holds) {
-            throw new Violated(property.get());
+            throw new PropertyViolation(property.get());
         }
     }
 
@@ -74,13 +74,13 @@ public final class Oracle {
         require(!forgotten.contains(id), () -> "S15: decided after it was called forgotten: " + decided);
         if (decided.decision() == Decision.COMMIT) {
             for (Branch branch : decided.branches().all()) {
-                ModelParticipants.Real real = participants.real(id, branch.id());
-                boolean ready = real == ModelParticipants.Real.PREPARED
-                        || real == ModelParticipants.Real.READ_ONLY
-                        || real == ModelParticipants.Real.LOST;
-                require(ready, () -> "S3: commit with " + branch.id() + " which is " + real);
+                ModelParticipants.ActualState actualState = participants.stateOf(id, branch.id());
+                boolean ready = actualState == ModelParticipants.ActualState.PREPARED
+                        || actualState == ModelParticipants.ActualState.READ_ONLY
+                        || actualState == ModelParticipants.ActualState.LOST;
+                require(ready, () -> "S3: commit with " + branch.id() + " which is " + actualState);
                 require(
-                        !abortsTold.getOrDefault(id, Set.of()).contains(branch.id()),
+                        !reportedAborts.getOrDefault(id, Set.of()).contains(branch.id()),
                         () -> "S9: told abort: " + branch);
             }
         }
@@ -100,11 +100,11 @@ public final class Oracle {
     /** Checks atomicity from the participants' side (S1). */
     public void checkAtomicity(TransactionId id) {
         Decided decided = decisions.get(id);
-        participants.of(id).forEach((branch, real) -> {
-            if (real == ModelParticipants.Real.COMMITTED) {
+        participants.of(id).forEach((branch, actualState) -> {
+            if (actualState == ModelParticipants.ActualState.COMMITTED) {
                 require(isCommit(decided, branch), () -> "S1: committed without a commit: " + id + " " + branch);
             }
-            if (real == ModelParticipants.Real.ABORTED) {
+            if (actualState == ModelParticipants.ActualState.ABORTED) {
                 require(!isCommit(decided, branch), () -> "S1: aborted in spite of the commit: " + id + " " + branch);
             }
         });
@@ -120,15 +120,15 @@ public final class Oracle {
      * Checks an outcome returned to a participant (S9): commit only if that is the decision, abort only if the branch
      * can never commit.
      */
-    public void answered(TransactionId id, BranchId branch, Outcome outcome) {
+    public void onInquiryResponse(TransactionId id, BranchId branch, Outcome outcome) {
         Decided decided = decisions.get(id);
         switch (outcome) {
             case COMMIT -> require(isCommit(decided, branch), () -> "S9: commit told without a commit: " + id);
             case ABORT -> {
                 require(!isLost(id), () -> "S9: abort told of what a restore may have lost: " + id);
-                boolean inDoubt = participants.real(id, branch) == ModelParticipants.Real.PREPARED;
+                boolean inDoubt = participants.stateOf(id, branch) == ModelParticipants.ActualState.PREPARED;
                 require(!(inDoubt && isCommit(decided, branch)), () -> "S9: abort told in spite of the commit: " + id);
-                abortsTold.computeIfAbsent(id, ignored -> new TreeSet<>()).add(branch);
+                reportedAborts.computeIfAbsent(id, ignored -> new TreeSet<>()).add(branch);
             }
             case PENDING -> {}
         }
@@ -139,23 +139,23 @@ public final class Oracle {
         TransactionId id = command.id();
         switch (reply) {
             case Reply.Accepted accepted -> {
-                holdsWhatWasAsked(command, accepted.transaction());
+                checkMatchesRequest(command, accepted.transaction());
                 switch (accepted.transaction()) {
-                    case Decided decided -> tell(id, decided.decision());
+                    case Decided decided -> recordReported(id, decided.decision());
                     case Active active ->
-                        require(!told.containsKey(id), () -> "S15: active after it was decided: " + id);
+                        require(!reported.containsKey(id), () -> "S15: active after it was decided: " + id);
                 }
             }
             case Reply.Rejected rejected -> {
                 switch (rejected.rejection()) {
-                    case Rejection.AlreadyCommitted already -> tell(id, Decision.COMMIT);
+                    case Rejection.AlreadyCommitted already -> recordReported(id, Decision.COMMIT);
                     case Rejection.AlreadyDecided already ->
-                        tell(id, already.transaction().decision());
+                        recordReported(id, already.transaction().decision());
                     case Rejection.OutcomeForgotten ignored -> forget(id);
                     case Rejection.OutcomeLost ignored -> lost(id);
-                    case Rejection.TransactionUnknown ignored -> nothingKnown(id);
-                    case Rejection.IdFromTheFuture ignored -> nothingKnown(id);
-                    case Rejection.VotesMissing ignored -> nothingTold(id);
+                    case Rejection.TransactionUnknown ignored -> checkUnknown(id);
+                    case Rejection.IdFromTheFuture ignored -> checkUnknown(id);
+                    case Rejection.VotesMissing ignored -> checkNotReported(id);
                     case Rejection.NotResolvable ignored -> {}
                     case Rejection.NotOwner ignored -> {}
                     case Rejection.BranchConflict ignored -> {}
@@ -165,15 +165,15 @@ public final class Oracle {
                     case Rejection.DatabaseConflict ignored -> {}
                 }
             }
-            case Reply.Answered ignored -> {}
+            case Reply.InquiryOutcome ignored -> {}
             case Reply.Leased ignored -> {}
             case Reply.OfLocks ignored -> {}
-            case Reply.Noted ignored -> {}
+            case Reply.NoResult ignored -> {}
         }
     }
 
     /** Checks that a successful commit covers every branch that the client listed (S3). */
-    private static void holdsWhatWasAsked(Command.OfTransaction command, GlobalTransaction transaction) {
+    private static void checkMatchesRequest(Command.OfTransaction command, GlobalTransaction transaction) {
         if (command instanceof Command.Enlist enlist) {
             boolean enlisted = transaction.branches().find(enlist.branch().branch()) != null;
             require(enlisted && transaction instanceof Active, () -> "S3: not enlisted, but told so: " + command);
@@ -181,25 +181,25 @@ public final class Oracle {
         if (command instanceof Command.DecideCommit commit
                 && transaction instanceof Decided decided
                 && decided.decision() == Decision.COMMIT) {
-            for (BranchSpec named : commit.branches()) {
-                boolean committed = decided.branches().find(named.branch()) != null;
-                require(committed, () -> "S3: told committed, but not in the decision: " + named);
+            for (BranchSpec specs : commit.branches()) {
+                boolean committed = decided.branches().find(specs.branch()) != null;
+                require(committed, () -> "S3: told committed, but not in the decision: " + specs);
             }
         }
     }
 
-    private void tell(TransactionId id, Decision decision) {
+    private void recordReported(TransactionId id, Decision decision) {
         require(!forgotten.contains(id), () -> "S15: " + decision + " told after it was called forgotten: " + id);
-        Decision before = told.putIfAbsent(id, decision);
+        Decision before = reported.putIfAbsent(id, decision);
         require(before == null || before == decision, () -> "S15: told " + before + ", then " + decision + ": " + id);
     }
 
-    private void nothingTold(TransactionId id) {
-        require(!told.containsKey(id), () -> "S15: open again after " + told.get(id) + ": " + id);
+    private void checkNotReported(TransactionId id) {
+        require(!reported.containsKey(id), () -> "S15: open again after " + reported.get(id) + ": " + id);
     }
 
-    private void nothingKnown(TransactionId id) {
-        nothingTold(id);
+    private void checkUnknown(TransactionId id) {
+        checkNotReported(id);
         require(!decisions.containsKey(id), () -> "S15: unknown although decided: " + id);
         require(!forgotten.contains(id), () -> "S15: unknown after it was called forgotten: " + id);
     }
@@ -210,7 +210,7 @@ public final class Oracle {
         if (decided != null && decided.decision() == Decision.COMMIT) {
             Set<BranchId> open = decided.branches().all().stream()
                     .map(Branch::id)
-                    .filter(branch -> participants.real(id, branch) == ModelParticipants.Real.PREPARED)
+                    .filter(branch -> participants.stateOf(id, branch) == ModelParticipants.ActualState.PREPARED)
                     .collect(Collectors.toCollection(TreeSet::new));
             require(open.isEmpty(), () -> "S9: a commit was forgotten before " + open + " had carried it out: " + id);
         }

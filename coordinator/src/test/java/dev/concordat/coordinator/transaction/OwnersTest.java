@@ -1,13 +1,13 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.by;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.by;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.transaction.Command.Retry;
@@ -31,62 +31,62 @@ class OwnersTest {
     @ParameterizedTest
     @MethodSource("firsts")
     void firstPrincipalOwnsTheTransaction(Command first) {
-        Machine machine = Machine.after(by("alice", first));
+        TestReplica replica = TestReplica.after(by("alice", first));
 
-        assertThat(machine.transaction().header().owner()).isEqualTo("alice");
-        assertThat(machine.reject(by("bob", begin()))).isEqualTo(NOT_OWNER);
-        assertThat(machine.reject(by("bob", enlist(prepared("2"))))).isEqualTo(NOT_OWNER);
-        assertThat(machine.reject(by("bob", commit(prepared("1"))))).isEqualTo(NOT_OWNER);
-        assertThat(machine.reject(by("bob", abort()))).isEqualTo(NOT_OWNER);
+        assertThat(replica.transaction().header().owner()).isEqualTo("alice");
+        assertThat(replica.reject(by("bob", begin()))).isEqualTo(NOT_OWNER);
+        assertThat(replica.reject(by("bob", enlist(prepared("2"))))).isEqualTo(NOT_OWNER);
+        assertThat(replica.reject(by("bob", commit(prepared("1"))))).isEqualTo(NOT_OWNER);
+        assertThat(replica.reject(by("bob", abort()))).isEqualTo(NOT_OWNER);
     }
 
     @Test
     void firstOfTwoConcurrentDecisionsInTheLogSetsTheOwner() {
-        Machine machine = Machine.after(by("alice", abort()), by("bob", commit(prepared("1"))));
+        TestReplica replica = TestReplica.after(by("alice", abort()), by("bob", commit(prepared("1"))));
 
-        assertThat(machine.transaction()).isInstanceOf(Aborted.class);
-        assertThat(machine.transaction().header().owner()).isEqualTo("alice");
+        assertThat(replica.transaction()).isInstanceOf(Aborted.class);
+        assertThat(replica.transaction().header().owner()).isEqualTo("alice");
     }
 
     @Test
     void unownedTransactionIsOpenToAllAndStaysUnowned() {
-        Machine machine = Machine.after(begin(), by("alice", enlist(prepared("1"))), by("bob", commit()));
+        TestReplica replica = TestReplica.after(begin(), by("alice", enlist(prepared("1"))), by("bob", commit()));
 
-        assertThat(machine.transaction()).isInstanceOf(Committing.class);
-        assertThat(machine.transaction().header().owner()).isNull();
+        assertThat(replica.transaction()).isInstanceOf(Committing.class);
+        assertThat(replica.transaction().header().owner()).isNull();
     }
 
     @Test
     void unnamedCallerOwnsNothingAndCannotDecideOwnedTransactions() {
-        Machine machine = Machine.after(by(Header.NO_NAME, begin()));
-        assertThat(machine.transaction().header().owner()).isNull();
-        assertThat(machine.apply(by("bob", commit(prepared("1"))))).isInstanceOf(Reply.Accepted.class);
+        TestReplica replica = TestReplica.after(by(Header.ANONYMOUS, begin()));
+        assertThat(replica.transaction().header().owner()).isNull();
+        assertThat(replica.apply(by("bob", commit(prepared("1"))))).isInstanceOf(Reply.Accepted.class);
 
-        Machine other = Machine.after(by("alice", begin()));
-        assertThat(other.reject(by(Header.NO_NAME, commit(prepared("1"))))).isEqualTo(NOT_OWNER);
-        assertThat(other.reject(by(Header.NO_NAME, abort()))).isEqualTo(NOT_OWNER);
+        TestReplica other = TestReplica.after(by("alice", begin()));
+        assertThat(other.reject(by(Header.ANONYMOUS, commit(prepared("1"))))).isEqualTo(NOT_OWNER);
+        assertThat(other.reject(by(Header.ANONYMOUS, abort()))).isEqualTo(NOT_OWNER);
     }
 
     @Test
     void operatorsDeadlinesAndInquiriesBypassOwnership() {
-        assertThat(Machine.after(by("alice", begin()), abort()).transaction()).isInstanceOf(Aborted.class);
-        Machine late = Machine.after(by("alice", begin())).wait(Given.TIMEOUT);
-        late.apply(Given.expire());
+        assertThat(TestReplica.after(by("alice", begin()), abort()).transaction()).isInstanceOf(Aborted.class);
+        TestReplica late = TestReplica.after(by("alice", begin())).advance(TransactionFixtures.TIMEOUT);
+        late.apply(TransactionFixtures.expire());
         assertThat(late.transaction()).isInstanceOf(Aborted.class);
 
-        Machine asked = Machine.after(Given.inquireExpired("1"), by("alice", commit(prepared("1"))));
-        assertThat(asked.transaction()).isInstanceOf(Aborted.class);
+        TestReplica requested = TestReplica.after(TransactionFixtures.inquireExpired("1"), by("alice", commit(prepared("1"))));
+        assertThat(requested.transaction()).isInstanceOf(Aborted.class);
     }
 
     @Test
     void theOwnerStaysThroughEveryPhaseAndARestore() {
-        Machine machine = Machine.after(by("alice", begin()), by("alice", commit(prepared("1"))), acknowledge("1"));
-        assertThat(machine.transaction()).isInstanceOf(Committed.class);
+        TestReplica replica = TestReplica.after(by("alice", begin()), by("alice", commit(prepared("1"))), acknowledge("1"));
+        assertThat(replica.transaction()).isInstanceOf(Committed.class);
 
-        CoordinatorState restored = machine.state().restoredFromBackup(Given.START);
-        assertThat(Protocol.apply(restored, by("bob", commit()), Given.START).reply())
+        CoordinatorState restored = replica.state().restoredFromBackup(TransactionFixtures.START);
+        assertThat(Protocol.apply(restored, by("bob", commit()), TransactionFixtures.START).reply())
                 .isEqualTo(new Reply.Rejected(NOT_OWNER));
-        assertThat(Protocol.apply(restored, by("alice", commit()), Given.START).reply())
+        assertThat(Protocol.apply(restored, by("alice", commit()), TransactionFixtures.START).reply())
                 .isInstanceOf(Reply.Accepted.class);
     }
 
@@ -95,19 +95,19 @@ class OwnersTest {
 
         @Test
         void recordsEachChangeByAnOperator() {
-            Machine machine = Machine.after(commit(prepared("1")));
+            TestReplica replica = TestReplica.after(commit(prepared("1")));
             Retry retry = new Retry(ID, "alice");
-            machine.apply(retry);
-            assertThat(machine.effects()).contains(new Effect.OperatorActed(Given.START, retry));
-            assertThat(machine.transaction().timeline().events().getLast().detail())
+            replica.apply(retry);
+            assertThat(replica.effects()).contains(new Effect.OperatorActed(TransactionFixtures.START, retry));
+            assertThat(replica.transaction().timeline().events().getLast().detail())
                     .isEqualTo("alice");
 
-            Command.Resolve resolve = (Command.Resolve) Given.resolve("1");
-            machine.apply(resolve);
-            assertThat(machine.effects()).contains(new Effect.OperatorActed(Given.START, resolve));
+            Command.Resolve resolve = (Command.Resolve) TransactionFixtures.resolve("1");
+            replica.apply(resolve);
+            assertThat(replica.effects()).contains(new Effect.OperatorActed(TransactionFixtures.START, resolve));
 
-            machine.apply(resolve);
-            assertThat(machine.effects()).isEmpty();
+            replica.apply(resolve);
+            assertThat(replica.effects()).isEmpty();
         }
 
         @Test
@@ -124,26 +124,26 @@ class OwnersTest {
         }
 
         private static List<Effect> acts(Command before, Command command) {
-            Machine machine = Machine.after(before);
-            machine.apply(command);
-            return machine.effects().stream()
+            TestReplica replica = TestReplica.after(before);
+            replica.apply(command);
+            return replica.effects().stream()
                     .filter(Effect.OperatorActed.class::isInstance)
                     .toList();
         }
 
         private static Effect recorded(String action, @Nullable String reason) {
-            return new Effect.OperatorActed(Given.START, new Command.RecordAction("alice", action, ID.value(), reason));
+            return new Effect.OperatorActed(TransactionFixtures.START, new Command.RecordAction("alice", action, ID.value(), reason));
         }
 
         @Test
         void recordsActionsThatDoNotChangeTheState() {
-            Machine machine = new Machine();
-            CoordinatorState before = machine.state();
+            TestReplica replica = new TestReplica();
+            CoordinatorState before = replica.state();
             Command.RecordAction action = new Command.RecordAction("alice", "remove-member", "n3", "broken");
 
-            assertThat(machine.apply(action)).isEqualTo(new Reply.Noted());
-            assertThat(machine.effects()).containsExactly(new Effect.OperatorActed(Given.START, action));
-            assertThat(machine.state().table()).isEqualTo(before.table());
+            assertThat(replica.apply(action)).isEqualTo(new Reply.NoResult());
+            assertThat(replica.effects()).containsExactly(new Effect.OperatorActed(TransactionFixtures.START, action));
+            assertThat(replica.state().table()).isEqualTo(before.table());
         }
     }
 }

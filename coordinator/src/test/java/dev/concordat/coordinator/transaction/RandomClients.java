@@ -24,7 +24,7 @@ final class RandomClients {
 
     private final SplittableRandom random;
     private final ModelParticipants participants;
-    private final Map<TransactionId, Map<BranchId, BranchSpec>> known = new TreeMap<>();
+    private final Map<TransactionId, Map<BranchId, BranchSpec>> existing = new TreeMap<>();
     private final List<TransactionId> ids = new ArrayList<>();
 
     RandomClients(SplittableRandom random, ModelParticipants participants) {
@@ -35,29 +35,29 @@ final class RandomClients {
     Command next(long wall) {
         int dice = random.nextInt(100);
         if (ids.isEmpty() || (ids.size() < 8 && dice < 8)) {
-            ids.add(Given.id(bornAt(wall), ids.size()));
+            ids.add(TransactionFixtures.id(creationTime(wall), ids.size()));
         }
         TransactionId id = ids.get(random.nextInt(ids.size()));
-        return random.nextInt(10) == 0 ? unusual(id) : somebodys(id, usual(id));
+        return random.nextInt(10) == 0 ? unusual(id) : withRandomOwner(id, usual(id));
     }
 
     /**
      * Assigns the command's sender: usually the transaction's own principal, sometimes the coordinator, rarely another
      * principal.
      */
-    private Command somebodys(TransactionId id, Command command) {
+    private Command withRandomOwner(TransactionId id, Command command) {
         int dice = random.nextInt(20);
         String own = ids.indexOf(id) % 2 == 0 ? "alice" : "bob";
         return switch (dice) {
             case 0, 1, 2, 3 -> command;
-            case 4 -> Given.by("mallory", command);
-            case 5 -> Given.by(Header.NO_NAME, command);
-            default -> Given.by(own, command);
+            case 4 -> TransactionFixtures.by("mallory", command);
+            case 5 -> TransactionFixtures.by(Header.ANONYMOUS, command);
+            default -> TransactionFixtures.by(own, command);
         };
     }
 
     /** Client clocks differ slightly, and some are far off. */
-    private long bornAt(long wall) {
+    private long creationTime(long wall) {
         return switch (random.nextInt(12)) {
             case 0 -> wall + 6 * 60_000;
             case 1 -> wall - 10 * 60_000;
@@ -114,7 +114,7 @@ final class RandomClients {
 
     private Resolution found() {
         return new Resolution(
-                random.nextBoolean() ? Resolution.Found.COMMITTED : Resolution.Found.ABORTED, "gone", "alice");
+                random.nextBoolean() ? Resolution.VerifiedOutcome.COMMITTED : Resolution.VerifiedOutcome.ABORTED, "gone", "alice");
     }
 
     private Command policy() {
@@ -129,7 +129,7 @@ final class RandomClients {
     /** Returns a branch as this client knows it: it may vote now, or the client may never have learnt its vote. */
     private BranchSpec named(TransactionId id, boolean voting) {
         BranchId name = name();
-        Map<BranchId, BranchSpec> mine = known.computeIfAbsent(id, ignored -> new TreeMap<>());
+        Map<BranchId, BranchSpec> mine = existing.computeIfAbsent(id, ignored -> new TreeMap<>());
         BranchSpec spec = mine.getOrDefault(name, new BranchSpec(name, participantOf(name), null, null));
         if (voting) {
             spec = spec.withVote(participants.vote(id, name, random));
@@ -148,7 +148,7 @@ final class RandomClients {
         if (random.nextBoolean()) {
             list.add(named(id, random.nextInt(4) > 0));
         }
-        for (BranchSpec spec : known.getOrDefault(id, Map.of()).values()) {
+        for (BranchSpec spec : existing.getOrDefault(id, Map.of()).values()) {
             if (random.nextInt(12) > 0) {
                 list.add(spec);
             }

@@ -27,17 +27,17 @@ final class RandomRun {
     private final RandomClients clients;
     private final List<Command> inFlight = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
-    private final Consumer<Object> sights;
+    private final Consumer<Object> goals;
     private final int backupAt;
     private final int restoreAt;
     private CoordinatorState backup = CoordinatorState.empty();
-    private long wall = Given.START.millis();
+    private long wall = TransactionFixtures.START.millis();
 
-    private RandomRun(Core core, long seed, Consumer<Object> sights) {
+    private RandomRun(StateMachineVariant core, long seed, Consumer<Object> goals) {
         this.random = new SplittableRandom(seed);
         this.replicas = new Replicas(core, new StepChecks(participants, oracle), first(seed));
         this.clients = new RandomClients(random, participants);
-        this.sights = sights;
+        this.goals = goals;
         SplittableRandom disaster = new SplittableRandom(~seed);
         this.backupAt = disaster.nextInt(3) == 0 ? disaster.nextInt(STEPS) : STEPS;
         this.restoreAt = backupAt + 1 + disaster.nextInt(40);
@@ -47,17 +47,17 @@ final class RandomRun {
     private static CoordinatorState first(long seed) {
         return seed % 4 == 0
                 ? CoordinatorState.empty()
-                : CoordinatorState.empty().withNodes(ClusterNodes.NONE.raisedTo(ClusterNodes.SUMMARIES));
+                : CoordinatorState.empty().withNodes(ClusterNodes.NONE.raisedTo(ClusterNodes.SUMMARIES_LEVEL));
     }
 
     /**
      * Runs one seed.
      *
-     * @param sights receives each command, reply and effect, to measure coverage
+     * @param goals receives each command, reply and effect, to measure coverage
      * @throws AssertionError naming the seed and the property, if one is violated
      */
-    static void run(Core core, long seed, Consumer<Object> sights) {
-        RandomRun run = new RandomRun(core, seed, sights);
+    static void run(StateMachineVariant core, long seed, Consumer<Object> goals) {
+        RandomRun run = new RandomRun(core, seed, goals);
         try {
             for (int i = 0; i < STEPS; i++) {
                 run.backUpOrRestore(i);
@@ -135,11 +135,11 @@ final class RandomRun {
         };
     }
 
-    private void append(Command command, LogTime stamp) {
-        Transition step = replicas.append(command, stamp);
-        sights.accept(command);
-        sights.accept(step.reply());
-        step.effects().forEach(sights);
+    private void append(Command command, LogTime timestamp) {
+        Transition step = replicas.append(command, timestamp);
+        goals.accept(command);
+        goals.accept(step.reply());
+        step.effects().forEach(goals);
         for (Effect effect : step.effects()) {
             switch (effect) {
                 case Effect.Deliver deliver -> deliveries.add(deliver.delivery());
@@ -147,13 +147,13 @@ final class RandomRun {
                 case Effect.Completed ignored -> {}
                 case Effect.Forgotten ignored -> {}
                 case Effect.InstanceUp ignored -> {}
-                case Effect.OutOfReach ignored -> {}
-                case Effect.BackInReach ignored -> {}
+                case Effect.ParticipantUnreachable ignored -> {}
+                case Effect.ParticipantReachable ignored -> {}
                 case Effect.OperatorActed ignored -> {}
             }
         }
-        if (command instanceof Command.InquireExpired inquiry && step.reply() instanceof Reply.Answered answered) {
-            told(inquiry.id(), inquiry.branch(), answered.outcome());
+        if (command instanceof Command.InquireExpired inquiry && step.reply() instanceof Reply.InquiryOutcome inquiryOutcome) {
+            onOutcome(inquiry.id(), inquiry.branch(), inquiryOutcome.outcome());
         } else if (command instanceof Command.OfTransaction about) {
             oracle.replied(about, step.reply());
         }
@@ -165,21 +165,21 @@ final class RandomRun {
                 inFlight.add(new Command.ReportFailure(
                         delivery.transaction(), delivery.branch(), "connection refused", new LogTime(wall)));
             case 1 -> inFlight.add(new Command.ReportHazard(delivery.transaction(), delivery.branch(), null));
-            default -> inFlight.add(carriedOut(delivery));
+            default -> inFlight.add(execute(delivery));
         }
     }
 
-    private Command carriedOut(Delivery delivery) {
-        participants.carryOut(delivery);
+    private Command execute(Delivery delivery) {
+        participants.execute(delivery);
         oracle.checkAtomicity(delivery.transaction());
         return new Command.Acknowledge(delivery.transaction(), delivery.branch());
     }
 
     private void inquire() {
-        for (Map.Entry<TransactionId, Map<BranchId, ModelParticipants.Real>> of :
+        for (Map.Entry<TransactionId, Map<BranchId, ModelParticipants.ActualState>> of :
                 List.copyOf(participants.all().entrySet())) {
             for (BranchId branch : List.copyOf(of.getValue().keySet())) {
-                if (participants.real(of.getKey(), branch) == ModelParticipants.Real.PREPARED
+                if (participants.stateOf(of.getKey(), branch) == ModelParticipants.ActualState.PREPARED
                         && random.nextInt(3) == 0) {
                     inquire(of.getKey(), branch);
                 }
@@ -190,15 +190,15 @@ final class RandomRun {
     private void inquire(TransactionId id, BranchId branch) {
         switch (random.nextInt(8)) {
             case 0 -> inFlight.add(new Command.InquireExpired(id, branch));
-            case 1, 2 -> told(id, branch, replicas.leader().outcomeOf(id, branch, null));
-            case 3 -> told(id, branch, replicas.follower().outcomeOf(id, branch, null));
+            case 1, 2 -> onOutcome(id, branch, replicas.leader().outcomeOf(id, branch, null));
+            case 3 -> onOutcome(id, branch, replicas.follower().outcomeOf(id, branch, null));
             default -> {}
         }
     }
 
-    private void told(TransactionId id, BranchId branch, Outcome outcome) {
-        oracle.answered(id, branch, outcome);
-        participants.learn(id, branch, outcome);
+    private void onOutcome(TransactionId id, BranchId branch, Outcome outcome) {
+        oracle.onInquiryResponse(id, branch, outcome);
+        participants.applyOutcome(id, branch, outcome);
         oracle.checkAtomicity(id);
     }
 
@@ -214,7 +214,7 @@ final class RandomRun {
                 append(new Command.Retry(id), now);
             }
             for (Delivery delivery : replicas.leader().outstanding()) {
-                append(carriedOut(delivery), now);
+                append(execute(delivery), now);
             }
             inDoubt().forEach(inquiry -> append(inquiry, now));
         }
@@ -230,10 +230,10 @@ final class RandomRun {
         List<Command> inDoubt = new ArrayList<>();
         participants
                 .all()
-                .forEach((id, branches) -> branches.forEach((branch, real) -> {
+                .forEach((id, branches) -> branches.forEach((branch, actualState) -> {
                     // A branch whose decision was lost in a restore is finished manually, once its outcome has been
                     // determined.
-                    if (real == ModelParticipants.Real.PREPARED
+                    if (actualState == ModelParticipants.ActualState.PREPARED
                             && !replicas.leader().isLost(id)) {
                         inDoubt.add(new Command.InquireExpired(id, branch));
                     }

@@ -23,27 +23,27 @@ class RandomRunTest {
         Long seed = Long.getLong("concordat.seed");
         if (seed != null) {
             System.out.println("seed " + seed);
-            RandomRun.run(Core.PRODUCTION, seed, this::see);
+            RandomRun.run(StateMachineVariant.PRODUCTION, seed, this::see);
             return;
         }
         int seeds = Integer.getInteger("concordat.seeds", DEFAULT_SEEDS);
         System.out.println("seeds 0 to " + (seeds - 1));
         for (int i = 0; i < seeds; i++) {
-            RandomRun.run(Core.PRODUCTION, i, this::see);
+            RandomRun.run(StateMachineVariant.PRODUCTION, i, this::see);
         }
         assertThat(seen).as("what the runs must reach at least once").containsAll(reachable());
     }
 
-    private void see(Object sight) {
-        seen.add(name(sight.getClass()));
-        if (sight instanceof Reply.Rejected rejected) {
+    private void see(Object goal) {
+        seen.add(name(goal.getClass()));
+        if (goal instanceof Reply.Rejected rejected) {
             seen.add(name(rejected.rejection().getClass()));
         }
-        if (sight instanceof Reply.Accepted accepted) {
+        if (goal instanceof Reply.Accepted accepted) {
             seen.add(name(accepted.transaction().getClass()));
         }
-        if (sight instanceof Reply.Answered answered) {
-            seen.add(answered.outcome().name());
+        if (goal instanceof Reply.InquiryOutcome inquiryOutcome) {
+            seen.add(inquiryOutcome.outcome().name());
         }
     }
 

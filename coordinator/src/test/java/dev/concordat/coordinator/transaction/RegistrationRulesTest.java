@@ -21,25 +21,25 @@ class RegistrationRulesTest {
 
     @Test
     void aNewInstanceIsUpUntilItsLeaseEndsByLogTime() {
-        Machine machine = Machine.after(register("a", URL));
-        assertThat(machine.effects()).containsExactly(new Effect.InstanceUp(BANK));
-        Instance instance = machine.state().directory().of(BANK).getFirst();
+        TestReplica replica = TestReplica.after(register("a", URL));
+        assertThat(replica.effects()).containsExactly(new Effect.InstanceUp(BANK));
+        Instance instance = replica.state().directory().of(BANK).getFirst();
 
-        assertThat(instance.isUp(machine.state().now())).isTrue();
-        assertThat(instance.isUp(machine.wait(TTL).state().now())).isFalse();
+        assertThat(instance.isUp(replica.state().now())).isTrue();
+        assertThat(instance.isUp(replica.advance(TTL).state().now())).isFalse();
     }
 
     @Test
     void renewalEmitsNoEffect() {
-        Machine machine = Machine.after(register("a", URL), register("a", URL));
+        TestReplica replica = TestReplica.after(register("a", URL), register("a", URL));
 
-        assertThat(machine.effects()).isEmpty();
+        assertThat(replica.effects()).isEmpty();
     }
 
     @Test
     void newUrlOrRegistrationAfterExpiryEmitsInstanceUp() {
-        Machine moved = Machine.after(register("a", URL), register("a", "http://localhost:2"));
-        Machine back = Machine.after(register("a", URL)).wait(TTL);
+        TestReplica moved = TestReplica.after(register("a", URL), register("a", "http://localhost:2"));
+        TestReplica back = TestReplica.after(register("a", URL)).advance(TTL);
         back.apply(register("a", URL));
 
         assertThat(moved.effects()).containsExactly(new Effect.InstanceUp(BANK));
@@ -48,28 +48,28 @@ class RegistrationRulesTest {
 
     @Test
     void zeroLengthLeaseEmitsNoInstanceUp() {
-        assertThat(Machine.after(new Command.Register(BANK, "a", URL, Duration.ZERO))
+        assertThat(TestReplica.after(new Command.Register(BANK, "a", URL, Duration.ZERO))
                         .effects())
                 .isEmpty();
     }
 
     @Test
     void leavingRemovesTheInstanceAndTheEmptyParticipant() {
-        Machine machine =
-                Machine.after(register("a", URL), new Command.Deregister(BANK, "b"), new Command.Deregister(BANK, "a"));
+        TestReplica replica =
+                TestReplica.after(register("a", URL), new Command.Deregister(BANK, "b"), new Command.Deregister(BANK, "a"));
 
-        assertThat(machine.state().directory().instances()).isEmpty();
+        assertThat(replica.state().directory().instances()).isEmpty();
     }
 
     @Test
     void aDirectoryFullOfLiveInstancesRejectsNewOnesButRenewsTheKnown() {
-        Machine machine = new Machine();
+        TestReplica replica = new TestReplica();
         for (int i = 0; i < InstanceDirectory.MAX_INSTANCES; i++) {
-            machine.apply(register("i" + i, URL));
+            replica.apply(register("i" + i, URL));
         }
 
-        assertThat(machine.reject(register("more", URL))).isEqualTo(new Rejection.DirectoryFull());
-        assertThat(machine.apply(register("i0", URL))).isInstanceOf(Reply.Leased.class);
+        assertThat(replica.reject(register("more", URL))).isEqualTo(new Rejection.DirectoryFull());
+        assertThat(replica.apply(register("i0", URL))).isInstanceOf(Reply.Leased.class);
     }
 
     @Test
@@ -90,7 +90,7 @@ class RegistrationRulesTest {
                 Map.of());
 
         Reply early = Protocol.apply(full, register("a", URL), LogTime.ZERO).reply();
-        Transition later = Protocol.apply(full, register("a", URL), Given.START);
+        Transition later = Protocol.apply(full, register("a", URL), TransactionFixtures.START);
 
         assertThat(early).isEqualTo(new Reply.Rejected(new Rejection.DirectoryFull()));
         assertThat(later.reply()).isInstanceOf(Reply.Leased.class);

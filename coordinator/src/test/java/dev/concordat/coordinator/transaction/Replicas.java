@@ -13,14 +13,14 @@ final class Replicas {
 
     private record Applied(Command command, LogTime stamp, Transition step) {}
 
-    private final Core core;
+    private final StateMachineVariant core;
     private final StepChecks checks;
     private final List<Applied> log = new ArrayList<>();
     private CoordinatorState leader;
     private CoordinatorState follower;
     private int followed;
 
-    Replicas(Core core, StepChecks checks, CoordinatorState first) {
+    Replicas(StateMachineVariant core, StepChecks checks, CoordinatorState first) {
         this.core = core;
         this.checks = checks;
         this.leader = first;
@@ -35,10 +35,10 @@ final class Replicas {
         return follower;
     }
 
-    Transition append(Command command, LogTime stamp) {
+    Transition append(Command command, LogTime timestamp) {
         CoordinatorState before = leader;
-        Transition step = core.apply(before, command, stamp);
-        log.add(new Applied(command, stamp, step));
+        Transition step = core.apply(before, command, timestamp);
+        log.add(new Applied(command, timestamp, step));
         leader = step.state();
         checks.check(before, command, step);
         return step;

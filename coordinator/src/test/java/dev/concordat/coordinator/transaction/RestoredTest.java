@@ -1,12 +1,12 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.ID;
-import static dev.concordat.coordinator.transaction.Given.abort;
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.begin;
-import static dev.concordat.coordinator.transaction.Given.commit;
-import static dev.concordat.coordinator.transaction.Given.enlist;
-import static dev.concordat.coordinator.transaction.Given.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.ID;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.abort;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.begin;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.commit;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.enlist;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.BranchId;
@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 /** Tests the replies of a cluster restored from a backup (R6). It never guesses a decision made after the backup. */
 class RestoredTest {
 
-    private static final LogTime LOST_UNTIL = Given.START.plus(Duration.ofHours(5));
+    private static final LogTime LOST_UNTIL = TransactionFixtures.START.plus(Duration.ofHours(5));
     private static final BranchId BRANCH = new BranchId("1");
 
     private static CoordinatorState restored(Command... commands) {
-        return Machine.after(commands).state().restoredFromBackup(LOST_UNTIL);
+        return TestReplica.after(commands).state().restoredFromBackup(LOST_UNTIL);
     }
 
     private static Reply apply(CoordinatorState state, Command command) {
@@ -47,17 +47,17 @@ class RestoredTest {
         assertThat(state.isLost(ID)).isTrue();
         assertThat(apply(state, commit(prepared("1")))).isEqualTo(lost(ID));
         assertThat(apply(state, abort())).isEqualTo(lost(ID));
-        assertThat(apply(state, Given.expire())).isInstanceOf(Reply.Noted.class);
+        assertThat(apply(state, TransactionFixtures.expire())).isInstanceOf(Reply.NoResult.class);
     }
 
     @Test
     void transactionMissingFromTheBackupIsNeverDecidedAndStaysInDoubt() {
         CoordinatorState state = restored();
-        TransactionId last = Given.id(LOST_UNTIL.millis(), 7);
+        TransactionId last = TransactionFixtures.id(LOST_UNTIL.millis(), 7);
 
         assertThat(state.outcomeOf(last, BRANCH, null)).isEqualTo(Outcome.PENDING);
         assertThat(apply(state, new Command.InquireExpired(last, BRANCH)))
-                .isEqualTo(new Reply.Answered(Outcome.PENDING));
+                .isEqualTo(new Reply.InquiryOutcome(Outcome.PENDING));
         assertThat(apply(state, new Command.DecideCommit(last, List.of(prepared("1")))))
                 .isEqualTo(lost(last));
     }
@@ -74,7 +74,7 @@ class RestoredTest {
 
     @Test
     void anIdentifierCreatedAfterwardsIsLikeAnyOther() {
-        TransactionId fresh = Given.id(LOST_UNTIL.millis() + 1, 7);
+        TransactionId fresh = TransactionFixtures.id(LOST_UNTIL.millis() + 1, 7);
 
         assertThat(apply(restored(), new Command.DecideCommit(fresh, List.of(prepared("1")))))
                 .isInstanceOf(Reply.Accepted.class);
@@ -83,7 +83,7 @@ class RestoredTest {
     @Test
     void retentionOfAFinishedTransactionRestartsAtTheRestore() {
         CoordinatorState state = restored(commit(prepared("1")), acknowledge("1"));
-        LogTime last = LOST_UNTIL.plus(Given.RETENTION);
+        LogTime last = LOST_UNTIL.plus(TransactionFixtures.RETENTION);
 
         CoordinatorState until =
                 Protocol.apply(state, new Command.AdvanceTime(), last).state();
@@ -108,7 +108,7 @@ class RestoredTest {
 
     @Test
     void aSecondRestoreForgetsNothingOfTheFirst() {
-        CoordinatorState twice = restored().restoredFromBackup(Given.START);
+        CoordinatorState twice = restored().restoredFromBackup(TransactionFixtures.START);
 
         assertThat(twice.table().lostUntil()).isEqualTo(LOST_UNTIL);
     }

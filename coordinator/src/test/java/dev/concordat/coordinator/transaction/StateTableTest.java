@@ -41,14 +41,14 @@ class StateTableTest {
     }
 
     private static List<String> table() {
-        Map<String, CoordinatorState> states = Situations.states();
+        Map<String, CoordinatorState> states = StateTableCases.states();
         List<String> table = new ArrayList<>();
         table.add("| command | " + String.join(" | ", states.keySet()) + " |");
         table.add("|---|" + "---|".repeat(states.size()));
-        Situations.commands()
+        StateTableCases.commands()
                 .forEach((name, command) -> table.add("| " + name + " | "
                         + states.values().stream()
-                                .map(state -> Situations.cell(state, command))
+                                .map(state -> StateTableCases.cell(state, command))
                                 .collect(Collectors.joining(" | "))
                         + " |"));
         return table;
@@ -57,8 +57,8 @@ class StateTableTest {
     @Test
     void everyKindOfCommandAndEveryPhaseIsInTheTable() {
         Set<Class<?>> commands =
-                Situations.commands().values().stream().map(Object::getClass).collect(Collectors.toSet());
-        Set<Class<?>> phases = Situations.states().values().stream()
+                StateTableCases.commands().values().stream().map(Object::getClass).collect(Collectors.toSet());
+        Set<Class<?>> phases = StateTableCases.states().values().stream()
                 .flatMap(state -> state.table().byId().values().stream())
                 .map(Object::getClass)
                 .collect(Collectors.toSet());
@@ -73,21 +73,21 @@ class StateTableTest {
 
     @Test
     void applyNeverThrowsForAnyTimestampIdentifierOrDuration() {
-        List<Command> commands = Stream.concat(Situations.commands().values().stream(), extreme().stream())
+        List<Command> commands = Stream.concat(StateTableCases.commands().values().stream(), extreme().stream())
                 .toList();
-        for (CoordinatorState state : Situations.states().values()) {
-            for (LogTime stamp : List.of(BEGINNING, LogTime.ZERO, Given.START, END)) {
+        for (CoordinatorState state : StateTableCases.states().values()) {
+            for (LogTime timestamp : List.of(BEGINNING, LogTime.ZERO, TransactionFixtures.START, END)) {
                 CoordinatorState alone = state;
                 CoordinatorState all = state;
                 for (Command command : commands) {
                     CoordinatorState before = all;
-                    assertThatCode(() -> Protocol.apply(alone, command, stamp))
-                            .as(command + " at " + stamp)
+                    assertThatCode(() -> Protocol.apply(alone, command, timestamp))
+                            .as(command + " at " + timestamp)
                             .doesNotThrowAnyException();
-                    assertThatCode(() -> Protocol.apply(before, command, stamp))
-                            .as(command + " at " + stamp + " after others")
+                    assertThatCode(() -> Protocol.apply(before, command, timestamp))
+                            .as(command + " at " + timestamp + " after others")
                             .doesNotThrowAnyException();
-                    all = Protocol.apply(before, command, stamp).state();
+                    all = Protocol.apply(before, command, timestamp).state();
                     StepChecks.indexes(all.table());
                 }
             }
@@ -98,16 +98,16 @@ class StateTableTest {
         List<Command> extreme = new ArrayList<>();
         ParticipantName bank = new ParticipantName("bank");
         BranchId branch = new BranchId("1");
-        for (TransactionId id : List.of(Given.ID, Given.id(0, 1), Given.id((1L << 48) - 1, 1))) {
+        for (TransactionId id : List.of(TransactionFixtures.ID, TransactionFixtures.id(0, 1), TransactionFixtures.id((1L << 48) - 1, 1))) {
             for (Duration duration : List.of(SHORTEST, Duration.ZERO, LONGEST)) {
                 extreme.add(new Command.Begin(id, null, duration));
                 extreme.add(new Command.Register(bank, "b", "", duration));
             }
-            extreme.add(new Command.Enlist(id, Given.refused("7")));
-            extreme.add(new Command.DecideCommit(id, List.of(Given.manyPrepared(200))));
+            extreme.add(new Command.Enlist(id, TransactionFixtures.refused("7")));
+            extreme.add(new Command.DecideCommit(id, List.of(TransactionFixtures.manyPrepared(200))));
             extreme.add(new Command.DecideCommit(id, List.of()));
-            extreme.add(new Command.DecideAbort(id, AbortReason.REQUESTED, "", List.of(Given.manyPrepared(200))));
-            extreme.add(new Command.DecideCommit(id, List.of(Given.prepared("1"))));
+            extreme.add(new Command.DecideAbort(id, AbortReason.REQUESTED, "", List.of(TransactionFixtures.manyPrepared(200))));
+            extreme.add(new Command.DecideCommit(id, List.of(TransactionFixtures.prepared("1"))));
             extreme.add(new Command.ReportHazard(id, branch, "x".repeat(10_000)));
             extreme.add(new Command.ReportFailure(id, branch, "x".repeat(10_000), BEGINNING));
             extreme.add(new Command.ReportFailure(id, branch, "", END));

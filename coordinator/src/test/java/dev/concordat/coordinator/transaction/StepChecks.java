@@ -44,7 +44,7 @@ public final class StepChecks {
         removed(before, step);
         summarized(before, after);
         effects(step);
-        ownersAlone(before, command, step);
+        checkOwnership(before, command, step);
         rejectionChangesNothing(before, step);
         indexes(after.table());
     }
@@ -68,12 +68,12 @@ public final class StepChecks {
         }
         summarized(before, after);
         effects(step);
-        ownersAlone(before, command, step);
+        checkOwnership(before, command, step);
     }
 
     /** Only the owner can change a transaction or read it through a command, and the owner never changes (S25). */
-    private static void ownersAlone(CoordinatorState before, Command command, Transition step) {
-        String asking =
+    private static void checkOwnership(CoordinatorState before, Command command, Transition step) {
+        String requester =
                 switch (command) {
                     case Command.Begin it -> it.owner();
                     case Command.Enlist it -> it.owner();
@@ -84,22 +84,22 @@ public final class StepChecks {
         if (!(command instanceof Command.OfTransaction about)) {
             return;
         }
-        GlobalTransaction known = before.find(about.id());
+        GlobalTransaction existing = before.find(about.id());
         GlobalTransaction after = step.state().find(about.id());
-        if (known == null) {
-            String first = Header.NO_NAME.equals(asking) ? null : asking;
+        if (existing == null) {
+            String first = Header.ANONYMOUS.equals(requester) ? null : requester;
             require(
                     after == null || Objects.equals(after.header().owner(), first),
-                    () -> "S25: " + about.id() + " does not belong to " + asking + ", who was first");
+                    () -> "S25: " + about.id() + " does not belong to " + requester + ", who was first");
             return;
         }
-        String owner = known.header().owner();
+        String owner = existing.header().owner();
         require(
                 after == null || Objects.equals(after.header().owner(), owner),
-                () -> "S25: " + known.id() + " has another owner");
+                () -> "S25: " + existing.id() + " has another owner");
         require(
-                asking == null || owner == null || asking.equals(owner) || step.reply() instanceof Reply.Rejected,
-                () -> "S25: " + asking + " was served what is " + owner + "'s");
+                requester == null || owner == null || requester.equals(owner) || step.reply() instanceof Reply.Rejected,
+                () -> "S25: " + requester + " was served what is " + owner + "'s");
     }
 
     /** A finished transaction gives the same replies in full and as a summary, until it may be forgotten (I17). */
@@ -107,49 +107,49 @@ public final class StepChecks {
         if (before.table().summaries().equals(after.table().summaries())) {
             return;
         }
-        for (Finished known : before.table().finishedSince(LogTime.ZERO)) {
-            if (after.find(known.id()) == null) {
-                forgettable(before, known.id(), after);
-            } else if (!after.table().byId().containsKey(known.id())) {
-                questionsTo(known).forEach(question -> {
-                    List<?> whole = answer(before, question);
-                    List<?> summary = answer(after, question);
-                    require(whole.equals(summary), () -> "I17: " + summary + " to " + question + ", not " + whole);
+        for (Finished existing : before.table().finishedSince(LogTime.ZERO)) {
+            if (after.find(existing.id()) == null) {
+                forgettable(before, existing.id(), after);
+            } else if (!after.table().byId().containsKey(existing.id())) {
+                queriesFor(existing).forEach(query -> {
+                    List<?> whole = responseTo(before, query);
+                    List<?> summary = responseTo(after, query);
+                    require(whole.equals(summary), () -> "I17: " + summary + " to " + query + ", not " + whole);
                 });
             }
         }
     }
 
-    private static List<Command> questionsTo(Finished known) {
-        TransactionId id = known.id();
-        List<Command> questions = new ArrayList<>();
-        questions.add(new Command.Begin(id, null, Duration.ofSeconds(1)));
-        questions.add(new Command.Enlist(id, STRANGER));
-        questions.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of()));
-        questions.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of(), "stranger"));
-        questions.add(new Command.DecideCommit(id, List.of()));
-        questions.add(new Command.DecideCommit(id, List.of(STRANGER)));
-        questions.add(new Command.InquireExpired(id, STRANGER.branch()));
-        questions.add(new Command.Acknowledge(id, STRANGER.branch()));
-        questions.add(new Command.Retry(id));
-        for (Branch branch : known.branches().all()) {
+    private static List<Command> queriesFor(Finished existing) {
+        TransactionId id = existing.id();
+        List<Command> queries = new ArrayList<>();
+        queries.add(new Command.Begin(id, null, Duration.ofSeconds(1)));
+        queries.add(new Command.Enlist(id, STRANGER));
+        queries.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of()));
+        queries.add(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of(), "stranger"));
+        queries.add(new Command.DecideCommit(id, List.of()));
+        queries.add(new Command.DecideCommit(id, List.of(STRANGER)));
+        queries.add(new Command.InquireExpired(id, STRANGER.branch()));
+        queries.add(new Command.Acknowledge(id, STRANGER.branch()));
+        queries.add(new Command.Retry(id));
+        for (Branch branch : existing.branches().all()) {
             BranchSpec spec = branch.spec();
-            questions.add(new Command.InquireExpired(id, spec.branch()));
-            questions.add(new Command.Acknowledge(id, spec.branch()));
-            questions.add(new Command.Resolve(
-                    id, spec.branch(), new Resolution(Resolution.Found.COMMITTED, "gone", "alice")));
+            queries.add(new Command.InquireExpired(id, spec.branch()));
+            queries.add(new Command.Acknowledge(id, spec.branch()));
+            queries.add(new Command.Resolve(
+                    id, spec.branch(), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "gone", "alice")));
             if (spec.vote() != Vote.REFUSED) {
-                questions.add(new Command.DecideCommit(id, List.of(spec)));
+                queries.add(new Command.DecideCommit(id, List.of(spec)));
             }
-            questions.add(new Command.DecideCommit(
+            queries.add(new Command.DecideCommit(
                     id, List.of(new BranchSpec(spec.branch(), STRANGER.participant(), null, null))));
         }
-        return questions;
+        return queries;
     }
 
     /** Returns the parts of the reply that a client acts on, without the details that only a view shows. */
-    private static List<?> answer(CoordinatorState state, Command question) {
-        Reply reply = Protocol.apply(state, question, state.now()).reply();
+    private static List<?> responseTo(CoordinatorState state, Command query) {
+        Reply reply = Protocol.apply(state, query, state.now()).reply();
         return switch (reply) {
             case Reply.Accepted accepted -> seen(accepted.transaction());
             case Reply.Rejected rejected ->
@@ -184,9 +184,9 @@ public final class StepChecks {
     /** Only an operator can force an outcome, and only with a reason (S20). */
     private static void resolvedByOperatorsOnly(
             CoordinatorState before, Command command, GlobalTransaction transaction) {
-        GlobalTransaction known = before.find(transaction.id());
+        GlobalTransaction existing = before.find(transaction.id());
         for (Branch branch : transaction.branches().all()) {
-            Branch earlier = known == null ? null : known.branches().find(branch.id());
+            Branch earlier = existing == null ? null : existing.branches().find(branch.id());
             boolean already = earlier != null && earlier.state() == BranchState.RESOLVED;
             require(
                     branch.state() != BranchState.RESOLVED || already || command instanceof Command.Resolve,
@@ -196,12 +196,12 @@ public final class StepChecks {
 
     private void changed(
             CoordinatorState before, Command command, GlobalTransaction transaction, CoordinatorState after) {
-        GlobalTransaction known = before.find(transaction.id());
-        if (transaction.equals(known)) {
+        GlobalTransaction existing = before.find(transaction.id());
+        if (transaction.equals(existing)) {
             return;
         }
         if (transaction instanceof Decided decided) {
-            if (known instanceof Decided decidedBefore) {
+            if (existing instanceof Decided decidedBefore) {
                 unchanged(decidedBefore, decided);
             } else {
                 fresh(before, command, decided, after);
@@ -219,19 +219,19 @@ public final class StepChecks {
         require(level >= before.nodes().level(), "S18: the feature level was lowered");
         if (level > before.nodes().level() && command instanceof Command.RaiseLevel raise) {
             for (String member : raise.members()) {
-                ClusterNode known = after.nodes().find(member);
-                require(known != null && known.level() >= level, () -> "S18: " + member + " cannot follow to " + level);
+                ClusterNode existing = after.nodes().find(member);
+                require(existing != null && existing.level() >= level, () -> "S18: " + member + " cannot follow to " + level);
             }
         } else {
             require(level == before.nodes().level(), () -> "S18: the feature level rose by " + command);
         }
     }
 
-    private static void unchanged(Decided known, Decided now) {
-        require(known.decision() == now.decision(), () -> "S2: the decision changed: " + now);
-        require(known.decidedAt().equals(now.decidedAt()), () -> "S2: decided at another time: " + now);
-        require(names(known).equals(names(now)), () -> "S3: the set of branches changed: " + now);
-        for (Branch branch : known.branches().all()) {
+    private static void unchanged(Decided existing, Decided now) {
+        require(existing.decision() == now.decision(), () -> "S2: the decision changed: " + now);
+        require(existing.decidedAt().equals(now.decidedAt()), () -> "S2: decided at another time: " + now);
+        require(names(existing).equals(names(now)), () -> "S3: the set of branches changed: " + now);
+        for (Branch branch : existing.branches().all()) {
             Branch later = now.branches().find(branch.id());
             require(
                     branch.isOpen() || (later != null && later.state() == branch.state()),
@@ -269,16 +269,16 @@ public final class StepChecks {
     /** A branch that counts as finished has really executed the decision (S6, S7). */
     private void completed(GlobalTransaction transaction) {
         for (Branch branch : transaction.branches().all()) {
-            ModelParticipants.Real real = participants.real(transaction.id(), branch.id());
+            ModelParticipants.ActualState actualState = participants.stateOf(transaction.id(), branch.id());
             if (branch.state() == BranchState.COMMITTED) {
                 require(
-                        real == ModelParticipants.Real.COMMITTED,
-                        () -> "S6: called committed, is " + real + ": " + branch);
+                        actualState == ModelParticipants.ActualState.COMMITTED,
+                        () -> "S6: called committed, is " + actualState + ": " + branch);
             }
             if (branch.state() == BranchState.ABORTED) {
                 require(
-                        real != ModelParticipants.Real.PREPARED,
-                        () -> "S7: called aborted, is " + real + ": " + branch);
+                        actualState != ModelParticipants.ActualState.PREPARED,
+                        () -> "S7: called aborted, is " + actualState + ": " + branch);
             }
         }
     }
@@ -291,32 +291,32 @@ public final class StepChecks {
                 announced.add(forgotten.transaction());
             }
         });
-        for (GlobalTransaction known : before.table().byId().values()) {
-            if (after.find(known.id()) != null) {
+        for (GlobalTransaction existing : before.table().byId().values()) {
+            if (after.find(existing.id()) != null) {
                 continue;
             }
-            require(announced.remove(known.id()), () -> "a transaction left without a word: " + known);
-            forgettable(before, known.id(), after);
+            require(announced.remove(existing.id()), () -> "a transaction left without a word: " + existing);
+            forgettable(before, existing.id(), after);
         }
         require(announced.isEmpty(), () -> "forgotten, but still there: " + announced);
     }
 
     private static void forgettable(CoordinatorState before, TransactionId id, CoordinatorState after) {
-        GlobalTransaction known = before.find(id);
-        if (known == null) {
+        GlobalTransaction existing = before.find(id);
+        if (existing == null) {
             return;
         }
-        require(!(known instanceof Active) && !(known instanceof Committing), () -> "R7: forgotten: " + known);
+        require(!(existing instanceof Active) && !(existing instanceof Committing), () -> "R7: forgotten: " + existing);
         require(
-                known.branches().where(b -> b.state() == BranchState.RESOLVED).isEmpty(),
-                () -> "R7: forgotten: " + known);
+                existing.branches().filter(b -> b.state() == BranchState.RESOLVED).isEmpty(),
+                () -> "R7: forgotten: " + existing);
         require(
-                after.isForgotten(known.id()) || after.isLost(known.id()),
-                () -> "I6: forgotten, and could be decided anew: " + known);
-        LogTime end = known instanceof Finished finished ? finished.completedAt() : ((Decided) known).decidedAt();
+                after.isForgotten(existing.id()) || after.isLost(existing.id()),
+                () -> "I6: forgotten, and could be decided anew: " + existing);
+        LogTime end = existing instanceof Finished finished ? finished.completedAt() : ((Decided) existing).decidedAt();
         require(
                 end.plus(after.policy().outcomeRetention()).isBefore(after.now()),
-                () -> "R7: forgotten early: " + known);
+                () -> "R7: forgotten early: " + existing);
     }
 
     private static void effects(Transition step) {
@@ -331,8 +331,8 @@ public final class StepChecks {
                             "not completed");
                 case Effect.Forgotten ignored -> {}
                 case Effect.InstanceUp ignored -> {}
-                case Effect.OutOfReach ignored -> {}
-                case Effect.BackInReach ignored -> {}
+                case Effect.ParticipantUnreachable ignored -> {}
+                case Effect.ParticipantReachable ignored -> {}
                 case Effect.OperatorActed ignored -> {}
             }
         }
@@ -362,14 +362,14 @@ public final class StepChecks {
     /** Each index equals a recomputation from scratch (I10). */
     static void indexes(TransactionTable table) {
         Set<TransactionId> unfinished = new TreeSet<>();
-        Set<Due> deadlines = new TreeSet<>();
-        Set<Due> retained = new TreeSet<>();
-        Set<Due> presumed = new TreeSet<>();
+        Set<DueEntry> deadlines = new TreeSet<>();
+        Set<DueEntry> retained = new TreeSet<>();
+        Set<DueEntry> presumed = new TreeSet<>();
         new TreeMap<>(table.byId()).forEach((id, transaction) -> {
             require(id.equals(transaction.id()), () -> "I10: stored under another name: " + transaction);
             LogTime ended = LogTime.ZERO;
             switch (transaction) {
-                case Active active -> deadlines.add(new Due(active.deadline(), id));
+                case Active active -> deadlines.add(new DueEntry(active.deadline(), id));
                 case Aborting aborting -> ended = aborting.decidedAt();
                 case Finished finished -> ended = finished.completedAt();
                 case Committing ignored -> {}
@@ -384,13 +384,13 @@ public final class StepChecks {
                 long since =
                         Math.max(ended.millis(), ofBackup ? table.lostUntil().millis() : 0);
                 (transaction instanceof Aborting ? presumed : retained)
-                        .add(new Due(new LogTime(Math.max(since, id.createdAtMillis())), id));
+                        .add(new DueEntry(new LogTime(Math.max(since, id.createdAtMillis())), id));
             }
         });
         same(table.unfinished(), unfinished, "unfinished");
         same(table.deadlines(), deadlines, "deadlines");
         same(table.retained(), retained, "retained");
-        same(table.presumed(), presumed, "presumed");
+        same(table.presumedAborts(), presumed, "presumed");
         Set<TransactionId> summarized = new TreeSet<>();
         table.summaries().blocks().forEach(block -> block.all()
                 .forEach(summary -> summarized.add(summary.packed().id())));

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
-import static dev.concordat.coordinator.transaction.Given.acknowledge;
-import static dev.concordat.coordinator.transaction.Given.prepared;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.acknowledge;
+import static dev.concordat.coordinator.transaction.TransactionFixtures.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.AbortReason;
@@ -32,13 +32,13 @@ class SummariesTest {
     private static final long SEED = Long.getLong("seed", System.nanoTime());
 
     private static CoordinatorState start() {
-        return CoordinatorState.empty().withNodes(ClusterNodes.NONE.raisedTo(ClusterNodes.SUMMARIES));
+        return CoordinatorState.empty().withNodes(ClusterNodes.NONE.raisedTo(ClusterNodes.SUMMARIES_LEVEL));
     }
 
     private static TransactionId id(int number) {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         new SplittableRandom(number).nextBytes(random);
-        return TransactionId.of(Given.START.millis() + number, random);
+        return TransactionId.of(TransactionFixtures.START.millis() + number, random);
     }
 
     private static CoordinatorState finish(CoordinatorState state, TransactionId id) {
@@ -73,7 +73,7 @@ class SummariesTest {
                     summarized.set(summaries.size());
                     return List.of(summaries);
                 },
-                100L * (60_000 - RetentionRules.MOST_WHOLE - RetentionRules.MAX_SUMMARIZED_AT_ONCE));
+                100L * (60_000 - RetentionRules.MAX_UNSUMMARIZED - RetentionRules.MAX_SUMMARIZED_PER_COMMAND));
 
         long each = all / summarized.get();
         assertThat(each).isBetween(20L, 100L);
@@ -88,7 +88,7 @@ class SummariesTest {
         int whole = state.table().byId().size();
         assertThat(whole)
                 .isBetween(
-                        RetentionRules.MOST_WHOLE, RetentionRules.MOST_WHOLE + RetentionRules.MAX_SUMMARIZED_AT_ONCE);
+                        RetentionRules.MAX_UNSUMMARIZED, RetentionRules.MAX_UNSUMMARIZED + RetentionRules.MAX_SUMMARIZED_PER_COMMAND);
         assertThat(state.table().summaries().size()).isEqualTo(count - whole);
         assertThat(state.find(id(0))).isInstanceOf(Committed.class);
         return state.table().summaries();
@@ -116,8 +116,8 @@ class SummariesTest {
         summaries.blocks().forEach(block -> all.addAll(block.all()));
         assertThat(all).as("-Dseed=%d", SEED).isEqualTo(List.copyOf(expected.values()));
         assertThat(summaries.size()).isEqualTo(expected.size());
-        for (Summary known : expected.values()) {
-            assertThat(summaries.find(known.packed().id())).isEqualTo(known.transaction());
+        for (Summary existing : expected.values()) {
+            assertThat(summaries.find(existing.packed().id())).isEqualTo(existing.transaction());
         }
         assertThat(summaries.find(id(2_000_000))).isNull();
         assertThat(Summaries.of(summaries.blocks())).isEqualTo(summaries);
@@ -134,18 +134,18 @@ class SummariesTest {
 
     @Test
     void transactionIsSummarizedAtHalfItsRetentionAndForgottenNormally() {
-        CoordinatorState state = finish(start(), Given.ID);
-        LogTime half = Given.START.plus(Given.RETENTION.dividedBy(2));
-        LogTime end = Given.START.plus(Given.RETENTION);
+        CoordinatorState state = finish(start(), TransactionFixtures.ID);
+        LogTime half = TransactionFixtures.START.plus(TransactionFixtures.RETENTION.dividedBy(2));
+        LogTime end = TransactionFixtures.START.plus(TransactionFixtures.RETENTION);
 
         CoordinatorState early = advanced(state, half.minus(Duration.ofMillis(1)));
         CoordinatorState late = advanced(state, end);
 
-        assertThat(early.table().byId()).containsKey(Given.ID);
+        assertThat(early.table().byId()).containsKey(TransactionFixtures.ID);
         assertThat(late.table().byId()).isEmpty();
-        assertThat(late.find(Given.ID)).isInstanceOf(Committed.class);
+        assertThat(late.find(TransactionFixtures.ID)).isInstanceOf(Committed.class);
         assertThat(Protocol.apply(late, acknowledge("1"), end).reply()).isInstanceOf(Reply.Accepted.class);
-        assertThat(advanced(late, end.plus(Duration.ofMillis(1))).isForgotten(Given.ID))
+        assertThat(advanced(late, end.plus(Duration.ofMillis(1))).isForgotten(TransactionFixtures.ID))
                 .isTrue();
     }
 
@@ -155,9 +155,9 @@ class SummariesTest {
 
     @Test
     void nothingIsSummarizedBeforeEveryNodeCanReadIt() {
-        CoordinatorState state = finish(CoordinatorState.empty(), Given.ID);
+        CoordinatorState state = finish(CoordinatorState.empty(), TransactionFixtures.ID);
 
-        assertThat(advanced(state, Given.START.plus(Given.RETENTION)).table().byId())
-                .containsKey(Given.ID);
+        assertThat(advanced(state, TransactionFixtures.START.plus(TransactionFixtures.RETENTION)).table().byId())
+                .containsKey(TransactionFixtures.ID);
     }
 }

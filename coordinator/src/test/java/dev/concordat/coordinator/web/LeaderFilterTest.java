@@ -19,16 +19,16 @@ class LeaderFilterTest {
     private static final String OTHER = "http://127.0.0.1:8701";
 
     private final AtomicReference<@Nullable String> leader = new AtomicReference<>(OTHER);
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requested = new AtomicInteger();
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
     private final LeaderFilter filter = new LeaderFilter(
             () -> {
-                asked.incrementAndGet();
+                requested.incrementAndGet();
                 return leader.get();
             },
             now::get);
 
-    private @Nullable String toldTo(String method, String path) throws ServletException, IOException {
+    private @Nullable String leaderHeaderFor(String method, String path) throws ServletException, IOException {
         MockHttpServletRequest request = new MockHttpServletRequest(method, path);
         request.setServletPath(path);
         MockHttpServletResponse response = new MockHttpServletResponse();
@@ -38,21 +38,21 @@ class LeaderFilterTest {
 
     @Test
     void followerAddsALeaderHintToCommits() throws Exception {
-        assertThat(toldTo("POST", "/v1/commits")).isEqualTo(OTHER);
-        assertThat(toldTo("POST", "/v1/transactions/01J/commit")).isEqualTo(OTHER);
+        assertThat(leaderHeaderFor("POST", "/v1/commits")).isEqualTo(OTHER);
+        assertThat(leaderHeaderFor("POST", "/v1/transactions/01J/commit")).isEqualTo(OTHER);
     }
 
     @Test
     void readsAndConsoleRequestsGetNoLeaderHint() throws Exception {
-        assertThat(toldTo("GET", "/v1/transactions")).isNull();
-        assertThat(toldTo("POST", "/console/login")).isNull();
+        assertThat(leaderHeaderFor("GET", "/v1/transactions")).isNull();
+        assertThat(leaderHeaderFor("POST", "/console/login")).isNull();
     }
 
     @Test
     void leaderAddsNoHint() throws Exception {
         leader.set(null);
 
-        assertThat(toldTo("POST", "/v1/commits")).isNull();
+        assertThat(leaderHeaderFor("POST", "/v1/commits")).isNull();
     }
 
     @Test
@@ -73,13 +73,13 @@ class LeaderFilterTest {
 
     @Test
     void cachesTheLeaderLookup() throws Exception {
-        toldTo("POST", "/v1/commits");
+        leaderHeaderFor("POST", "/v1/commits");
         leader.set(null);
-        assertThat(toldTo("POST", "/v1/commits")).isEqualTo(OTHER);
+        assertThat(leaderHeaderFor("POST", "/v1/commits")).isEqualTo(OTHER);
 
-        now.addAndGet(LeaderFilter.AGE);
+        now.addAndGet(LeaderFilter.CACHE_TTL);
 
-        assertThat(toldTo("POST", "/v1/commits")).isNull();
-        assertThat(asked).hasValue(2);
+        assertThat(leaderHeaderFor("POST", "/v1/commits")).isNull();
+        assertThat(requested).hasValue(2);
     }
 }

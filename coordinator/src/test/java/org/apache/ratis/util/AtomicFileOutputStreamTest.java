@@ -24,11 +24,11 @@ class AtomicFileOutputStreamTest {
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
 
     @BeforeEach
     void listen() {
-        AtomicFileOutputStream.onFailure(directory, (file, failure) -> told.add(file.getFileName() + ": " + failure));
+        AtomicFileOutputStream.onFailure(directory, (file, failure) -> reported.add(file.getFileName() + ": " + failure));
     }
 
     @AfterEach
@@ -46,7 +46,7 @@ class AtomicFileOutputStreamTest {
         }
 
         assertThat(file).hasContent("new");
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -64,7 +64,7 @@ class AtomicFileOutputStreamTest {
 
         assertThat(file).hasContent("old");
         assertThat(directory).isDirectoryNotContaining("glob:**.tmp");
-        assertThat(told).singleElement().asString().startsWith("raft-meta: ");
+        assertThat(reported).singleElement().asString().startsWith("raft-meta: ");
     }
 
     @Test
@@ -74,7 +74,7 @@ class AtomicFileOutputStreamTest {
 
         assertThatThrownBy(() -> new AtomicFileOutputStream(missing, temporary)).isInstanceOf(IOException.class);
 
-        assertThat(told).singleElement().asString().startsWith("raft-meta: ");
+        assertThat(reported).singleElement().asString().startsWith("raft-meta: ");
     }
 
     private static AtomicFileOutputStream full(File target) throws IOException {

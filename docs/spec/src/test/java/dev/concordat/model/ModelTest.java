@@ -28,20 +28,20 @@ class ModelTest {
     /** Actions that only broken rules enable; they are not part of the protocol. */
     private static final Set<String> ONLY_BROKEN = Set.of("RollBackAlone", "Disconnect");
 
-    private static final Map<Sound, SearchResult> RESULTS = new EnumMap<>(Sound.class);
+    private static final Map<BaselineConfiguration, SearchResult> RESULTS = new EnumMap<>(BaselineConfiguration.class);
 
     @ParameterizedTest
     @EnumSource(names = {"ALONE", "HELD_ENDS"})
-    void smallConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
-        assertSatisfied(sound);
+    void smallConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
+        assertSatisfied(baselineConfiguration);
     }
 
     /** Together with the small configurations, these check every property. */
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"CARRIED", "HELD", "LIVE", "DECIDED"})
-    void mediumConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
-        assertSatisfied(sound);
+    void mediumConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
+        assertSatisfied(baselineConfiguration);
     }
 
     @Tag("exhaustive")
@@ -49,26 +49,26 @@ class ModelTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"ALONE", "HELD_ENDS", "CARRIED", "HELD", "LIVE", "DECIDED"})
-    void largeConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
-        assumeTrue(!sound.isLong() || Boolean.getBoolean("soak"), "only with -Dsoak");
-        assertSatisfied(sound);
+    void largeConfigurationSatisfiesItsProperties(BaselineConfiguration baselineConfiguration) throws Exception {
+        assumeTrue(!baselineConfiguration.isLong() || Boolean.getBoolean("soak"), "only with -Dsoak");
+        assertSatisfied(baselineConfiguration);
     }
 
-    private static void assertSatisfied(Sound sound) throws Exception {
-        SearchResult result = result(sound);
+    private static void assertSatisfied(BaselineConfiguration baselineConfiguration) throws Exception {
+        SearchResult result = result(baselineConfiguration);
 
         assertThat(result.violated()).as(result.output()).isNull();
         assertThat(result.isComplete()).as(result.output()).isTrue();
         assertThat(result.left()).isZero();
-        assertThat(result.distinct()).isGreaterThanOrEqualTo(sound.fewestStates());
+        assertThat(result.distinct()).isGreaterThanOrEqualTo(baselineConfiguration.minStates());
     }
 
     @Test
     void everyProtocolActionIsTakenInSomeRun() throws Exception {
         Map<String, Long> taken = new HashMap<>();
-        for (Sound sound : Sound.values()) {
-            if (sound.countsActions()) {
-                result(sound).taken().forEach((action, times) -> taken.merge(action, times, Long::sum));
+        for (BaselineConfiguration baselineConfiguration : BaselineConfiguration.values()) {
+            if (baselineConfiguration.countsActions()) {
+                result(baselineConfiguration).taken().forEach((action, times) -> taken.merge(action, times, Long::sum));
             }
         }
         Set<String> never = new TreeSet<>(ModuleText.actions());
@@ -78,9 +78,9 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @EnumSource(BrokenRule.class)
+    @EnumSource(ModelMutant.class)
     @Tag("exhaustive")
-    void aBrokenRuleViolatesItsProperty(BrokenRule rule) throws Exception {
+    void aBrokenRuleViolatesItsProperty(ModelMutant rule) throws Exception {
         SearchResult result = Tlc.check(rule.configuration(), false);
         report(rule.name(), result);
 
@@ -92,7 +92,7 @@ class ModelTest {
     @Test
     void everyPropertyIsViolatedByABrokenRule() {
         Set<Property> violated =
-                Arrays.stream(BrokenRule.values()).map(BrokenRule::violated).collect(Collectors.toSet());
+                Arrays.stream(ModelMutant.values()).map(ModelMutant::violated).collect(Collectors.toSet());
 
         assertThat(Property.values())
                 .filteredOn(property -> property != Property.TypeOK)
@@ -101,8 +101,8 @@ class ModelTest {
 
     @Test
     void brokenRulesMatchThoseDeclaredInTheModule() throws IOException {
-        Set<String> broken = Arrays.stream(BrokenRule.values())
-                .map(BrokenRule::text)
+        Set<String> broken = Arrays.stream(ModelMutant.values())
+                .map(ModelMutant::text)
                 .filter(text -> !text.equals(Configuration.NONE))
                 .collect(Collectors.toSet());
 
@@ -113,7 +113,7 @@ class ModelTest {
     void readmeListsEveryBrokenRule() throws IOException {
         List<String> page = Files.readAllLines(Tlc.SPEC.resolve("README.md"));
 
-        for (BrokenRule rule : BrokenRule.values()) {
+        for (ModelMutant rule : ModelMutant.values()) {
             assertThat(page)
                     .as(rule + " in docs/spec/README.md")
                     .anyMatch(line -> line.startsWith("| `" + rule.violated() + "` | ")
@@ -121,14 +121,14 @@ class ModelTest {
         }
     }
 
-    private static SearchResult result(Sound sound) throws IOException, InterruptedException {
-        SearchResult known = RESULTS.get(sound);
+    private static SearchResult result(BaselineConfiguration baselineConfiguration) throws IOException, InterruptedException {
+        SearchResult known = RESULTS.get(baselineConfiguration);
         if (known != null) {
             return known;
         }
-        SearchResult result = Tlc.check(sound.configuration(), sound.countsActions());
-        report(sound.name(), result);
-        RESULTS.put(sound, result);
+        SearchResult result = Tlc.check(baselineConfiguration.configuration(), baselineConfiguration.countsActions());
+        report(baselineConfiguration.name(), result);
+        RESULTS.put(baselineConfiguration, result);
         return result;
     }
 

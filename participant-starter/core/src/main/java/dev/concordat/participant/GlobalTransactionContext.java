@@ -2,7 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
 import dev.concordat.participant.internal.context.WriteGuard;
@@ -69,7 +69,7 @@ public final class GlobalTransactionContext {
      * @see ToleratesRollback
      */
     public static <T extends @Nullable Object> T toleratingRollback(Supplier<T> work) {
-        LocalWorks.Tolerance tolerance = LocalWorks.tolerate();
+        LocalWorkResolver.Tolerance tolerance = LocalWorkResolver.tolerate();
         try {
             return work.get();
         } finally {
@@ -79,12 +79,12 @@ public final class GlobalTransactionContext {
 
     /** Returns a task that runs in the current global transaction on any thread. Run it exactly once. */
     public static Runnable wrap(Runnable work) {
-        return ContextSnapshot.capture().map(handOver -> handOver.around(work)).orElse(work);
+        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElse(work);
     }
 
     /** Wraps a callable like {@link #wrap(Runnable)}. */
     public static <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
-        return ContextSnapshot.capture().map(handOver -> handOver.around(work)).orElse(work);
+        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElse(work);
     }
 
     /** Wraps a supplier like {@link #wrap(Runnable)}, for example for {@code CompletableFuture.supplyAsync}. */
@@ -119,7 +119,7 @@ public final class GlobalTransactionContext {
      */
     public static Runnable outside(Runnable work) {
         return () -> {
-            Runnable resume = leave();
+            Runnable resume = suspend();
             try {
                 work.run();
             } finally {
@@ -131,7 +131,7 @@ public final class GlobalTransactionContext {
     /** Wraps a callable like {@link #outside(Runnable)}. */
     public static <T extends @Nullable Object> Callable<T> outside(Callable<T> work) {
         return () -> {
-            Runnable resume = leave();
+            Runnable resume = suspend();
             try {
                 return work.call();
             } finally {
@@ -141,7 +141,7 @@ public final class GlobalTransactionContext {
     }
 
     /** Suspends the global transaction, and returns the action that resumes it. */
-    private static Runnable leave() {
+    private static Runnable suspend() {
         if (BranchScope.current().isPresent() && TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
                     "Cannot leave the global transaction while a local transaction is open on this"

@@ -116,15 +116,15 @@ public record GlobalTransactionOptions(
      * matching rule, unchecked exceptions abort.
      */
     public boolean abortsOn(Throwable thrown) {
-        int abort = closest(rollbackFor, thrown.getClass());
-        int keep = closest(noRollbackFor, thrown.getClass());
-        if (abort == Integer.MAX_VALUE && keep == Integer.MAX_VALUE) {
+        int rollbackDistance = distanceToRule(rollbackFor, thrown.getClass());
+        int noRollbackDistance = distanceToRule(noRollbackFor, thrown.getClass());
+        if (rollbackDistance == Integer.MAX_VALUE && noRollbackDistance == Integer.MAX_VALUE) {
             return thrown instanceof RuntimeException || thrown instanceof Error;
         }
-        return abort <= keep;
+        return rollbackDistance <= noRollbackDistance;
     }
 
-    private static int closest(List<Class<? extends Throwable>> rules, Class<?> thrown) {
+    private static int distanceToRule(List<Class<? extends Throwable>> rules, Class<?> thrown) {
         int distance = 0;
         for (Class<?> type = thrown; type != null; type = type.getSuperclass()) {
             if (rules.contains(type)) {

@@ -17,6 +17,6 @@ public record InDoubtBranch(BranchKey branch, Duration age, Duration timeout) {
 
     /** Returns whether the branch has waited longer than its timeout. */
     public boolean isExpired() {
-        return new RecoveryPlan.Waiting(branch, age, timeout).isExpired();
+        return new RecoveryPlan.WaitingBranch(branch, age, timeout).isExpired();
     }
 }

@@ -27,7 +27,7 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
     public void setRollbackOnly(String reason) {
         if (scope.isReadOnly()) {
             // The response to a call that is not enlisted has no vote that could carry the rollback-only flag.
-            scope.branches().setFatal(new AbortCause("requested", reason));
+            scope.branches().setGlobalRollbackOnly(new AbortCause("requested", reason));
         } else {
             scope.branches().setRollbackOnly("requested", reason);
         }

@@ -41,7 +41,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 class AutoConfigurationTest {
 
-    private static final AutoConfigurations OURS = AutoConfigurations.of(
+    private static final AutoConfigurations STARTER = AutoConfigurations.of(
             ConcordatAutoConfiguration.class,
             ParticipantAutoConfiguration.class,
             ParticipantWebAutoConfiguration.class,
@@ -50,7 +50,7 @@ class AutoConfigurationTest {
             ParticipantHealthAutoConfiguration.class,
             StrayDataSourceAutoConfiguration.class);
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner().withConfiguration(OURS);
+    private final ApplicationContextRunner runner = new ApplicationContextRunner().withConfiguration(STARTER);
 
     private final ApplicationContextRunner configured = runner.withPropertyValues(
             "spring.application.name=trip", "concordat.coordinator.urls=" + ClosedPort.URL + "," + ClosedPort.URL);
@@ -70,7 +70,7 @@ class AutoConfigurationTest {
     @Test
     void aWebApplicationGetsTheFilter() {
         new WebApplicationContextRunner()
-                .withConfiguration(OURS)
+                .withConfiguration(STARTER)
                 .withPropertyValues("spring.application.name=trip", "concordat.coordinator.urls=" + ClosedPort.URL)
                 .run(context -> assertThat(context.getBean("concordatBranchContextFilter", FilterRegistrationBean.class)
                                 .getFilter())
@@ -98,7 +98,7 @@ class AutoConfigurationTest {
 
     @Test
     void backsOffForTheApplicationsBeans() {
-        GlobalTransactionTemplate mine = new GlobalTransactionTemplate() {
+        GlobalTransactionTemplate own = new GlobalTransactionTemplate() {
             @Override
             public <T extends @Nullable Object, E extends Throwable> T execute(
                     dev.concordat.participant.GlobalTransactionOptions options,
@@ -107,9 +107,9 @@ class AutoConfigurationTest {
                 return callback.execute(null);
             }
         };
-        configured.withBean(GlobalTransactionTemplate.class, () -> mine).run(context -> assertThat(
+        configured.withBean(GlobalTransactionTemplate.class, () -> own).run(context -> assertThat(
                         context.getBean(GlobalTransactionTemplate.class))
-                .isSameAs(mine));
+                .isSameAs(own));
     }
 
     @Test
@@ -151,9 +151,9 @@ class AutoConfigurationTest {
     @Test
     void everyDataSourceIsEnlistedUnlessExcluded() {
         configured
-                .withBean("first", DataSource.class, AutoConfigurationTest::outOfReach)
-                .withBean("second", DataSource.class, AutoConfigurationTest::outOfReach)
-                .withBean("third", DataSource.class, AutoConfigurationTest::outOfReach)
+                .withBean("first", DataSource.class, AutoConfigurationTest::unreachable)
+                .withBean("second", DataSource.class, AutoConfigurationTest::unreachable)
+                .withBean("third", DataSource.class, AutoConfigurationTest::unreachable)
                 .withPropertyValues("concordat.participant.excluded-data-sources=second,third")
                 .run(context -> {
                     assertThat(context.getBean("first")).isInstanceOf(EnlistingDataSource.class);
@@ -161,8 +161,8 @@ class AutoConfigurationTest {
                     assertThat(context.getBean("third")).isNotInstanceOf(EnlistingDataSource.class);
                 });
         configured
-                .withBean("first", DataSource.class, AutoConfigurationTest::outOfReach)
-                .withBean("second", DataSource.class, AutoConfigurationTest::outOfReach)
+                .withBean("first", DataSource.class, AutoConfigurationTest::unreachable)
+                .withBean("second", DataSource.class, AutoConfigurationTest::unreachable)
                 .withPropertyValues("concordat.participant.data-source=second")
                 .run(context -> {
                     assertThat(context.getBean("first")).isNotInstanceOf(EnlistingDataSource.class);
@@ -170,7 +170,7 @@ class AutoConfigurationTest {
                 });
     }
 
-    private static DataSource outOfReach() {
+    private static DataSource unreachable() {
         return new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
     }
 
@@ -193,19 +193,19 @@ class AutoConfigurationTest {
     }
 
     private static DataSource foreign() {
-        DatabaseMetaData metaData = answering(DatabaseMetaData.class, "getDatabaseProductName", "Oracle");
-        Connection connection = answering(Connection.class, "getMetaData", metaData);
-        return answering(DataSource.class, "getConnection", connection);
+        DatabaseMetaData metaData = stub(DatabaseMetaData.class, "getDatabaseProductName", "Oracle");
+        Connection connection = stub(Connection.class, "getMetaData", metaData);
+        return stub(DataSource.class, "getConnection", connection);
     }
 
-    private static <T> T answering(Class<T> type, String name, Object answer) {
+    private static <T> T stub(Class<T> type, String name, Object response) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
                     case "isWrapperFor" -> false;
                     case "hashCode" -> System.identityHashCode(self);
                     case "equals" ->
                         System.identityHashCode(self) == System.identityHashCode(Objects.requireNonNull(arguments)[0]);
-                    default -> method.getName().equals(name) ? answer : null;
+                    default -> method.getName().equals(name) ? response : null;
                 }));
     }
 
@@ -230,7 +230,7 @@ class AutoConfigurationTest {
             return new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere") {
                 @Override
                 public Connection getConnection() {
-                    return answering(Connection.class, "close", "");
+                    return stub(Connection.class, "close", "");
                 }
             };
         }
@@ -249,12 +249,12 @@ class AutoConfigurationTest {
                 .withBean("template", JdbcTemplate.class, () -> new JdbcTemplate(pool))
                 .run(context -> assertThat(context).hasNotFailed());
         configured
-                .withBean("orders", DataSource.class, AutoConfigurationTest::outOfReach)
+                .withBean("orders", DataSource.class, AutoConfigurationTest::unreachable)
                 .withBean("template", JdbcTemplate.class, () -> new JdbcTemplate(foreign()))
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getDescription())
                         .contains("'template'"));
         configured
-                .withBean("orders", DataSource.class, AutoConfigurationTest::outOfReach)
+                .withBean("orders", DataSource.class, AutoConfigurationTest::unreachable)
                 .withUserConfiguration(Templates.class)
                 .run(context -> assertThat(context).hasNotFailed());
     }
@@ -262,7 +262,7 @@ class AutoConfigurationTest {
     @Test
     void entityManagerFactoryOnAnUnwrappedDataSourceFailsStartup() {
         configured
-                .withBean("orders", DataSource.class, AutoConfigurationTest::outOfReach)
+                .withBean("orders", DataSource.class, AutoConfigurationTest::unreachable)
                 .withBean("entities", LocalContainerEntityManagerFactoryBean.class, AutoConfigurationTest::entities)
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getDescription())
                         .contains("'entities'"));
@@ -324,7 +324,7 @@ class AutoConfigurationTest {
 
         @Bean
         public DataSource getDataSource() {
-            return outOfReach();
+            return unreachable();
         }
     }
 
@@ -340,7 +340,7 @@ class AutoConfigurationTest {
     @Test
     void dataSourceThatIsNoAutowireCandidateParticipates() {
         configured
-                .withBean("only", DataSource.class, AutoConfigurationTest::outOfReach, definition -> {
+                .withBean("only", DataSource.class, AutoConfigurationTest::unreachable, definition -> {
                     ((AbstractBeanDefinition) definition).setDefaultCandidate(false);
                 })
                 .run(context -> assertThat(context.getBean("only")).isInstanceOf(EnlistingDataSource.class));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.internal.boot.ConcordatHealthIndicator;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +22,7 @@ import org.springframework.boot.health.contributor.Status;
 /** Tests the health of a running service whose coordinator does not support polling and whose callbacks fail. */
 class CallbackHealthIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String BACKLOG =
             "{\"participants\":[{\"participant\":\"notes\",\"inDoubt\":1,\"instances\":[]}]}";
 
@@ -31,18 +31,18 @@ class CallbackHealthIT {
         try (StubCoordinator coordinator = new StubCoordinator();
                 RunningNotes notes =
                         RunningNotes.start("notes", coordinator, "concordat.participant.token=a-long-enough-secret")) {
-            coordinator.behave(request -> request.path().equals("/v1/participants")
-                    ? new Answer(200, BACKLOG)
+            coordinator.respondWith(request -> request.path().equals("/v1/participants")
+                    ? new Response(200, BACKLOG)
                     : StubCoordinator.committing(request));
 
             assertThat(callBack(notes, "another")).isEqualTo(401);
-            await().atMost(BOUND).until(() -> health(notes).getStatus().equals(Status.DOWN));
+            await().atMost(LIMIT).until(() -> health(notes).getStatus().equals(Status.DOWN));
             assertThat(health(notes).getDetails().get("deliveryProblem"))
                     .asString()
                     .contains("401", "CSRF", "concordat.participant.token");
 
             assertThat(callBack(notes, "a-long-enough-secret")).isEqualTo(200);
-            await().atMost(BOUND).until(() -> health(notes).getStatus().equals(Status.UP));
+            await().atMost(LIMIT).until(() -> health(notes).getStatus().equals(Status.UP));
         }
     }
 

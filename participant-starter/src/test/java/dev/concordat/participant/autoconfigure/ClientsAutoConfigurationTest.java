@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
 /** Tests which HTTP clients propagate the transaction, depending on the class path. */
 class ClientsAutoConfigurationTest {
 
-    private static final AutoConfigurations OURS = AutoConfigurations.of(
+    private static final AutoConfigurations STARTER = AutoConfigurations.of(
             ConcordatAutoConfiguration.class,
             ConcordatClientsAutoConfiguration.class,
             ClientBuildersAutoConfiguration.class,
@@ -45,7 +45,7 @@ class ClientsAutoConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
-            .withConfiguration(OURS);
+            .withConfiguration(STARTER);
 
     @Test
     void everyAvailableClientPropagatesTheTransaction() {
@@ -112,7 +112,7 @@ class ClientsAutoConfigurationTest {
     void reactiveServerReportsThatItDoesNotParticipate() {
         new ReactiveWebApplicationContextRunner()
                 .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
-                .withConfiguration(OURS)
+                .withConfiguration(STARTER)
                 .run(context -> assertThat(context).hasSingleBean(ReactiveRefusal.class));
     }
 

@@ -9,8 +9,8 @@ import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.Member;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +23,17 @@ import org.springframework.boot.health.contributor.Status;
 class ConcordatHealthIndicatorTest {
 
     private final BranchAdmission admission = mock();
-    private final Member orders = member("orders");
-    private final Member stock = member("stock");
+    private final DatabaseEntry orders = member("orders");
+    private final DatabaseEntry stock = member("stock");
 
-    private static Member member(String source) {
+    private static DatabaseEntry member(String source) {
         ParticipatingDatabase database = mock();
         when(database.source()).thenReturn(source);
-        return new Member(mock(), database, mock());
+        return new DatabaseEntry(mock(), database, mock());
     }
 
-    private static Vitals vitals(int slots) {
-        return new Vitals(
+    private static DatabaseStatus vitals(int slots) {
+        return new DatabaseStatus(
                 slots,
                 List.of("a", "b"),
                 slots > 0
@@ -43,17 +43,17 @@ class ConcordatHealthIndicatorTest {
                 77);
     }
 
-    private Health health(Member... members) {
-        DataSourceRegistry arrivals = mock();
-        when(arrivals.admission()).thenReturn(admission);
-        when(arrivals.members()).thenReturn(List.of(members));
+    private Health health(DatabaseEntry... members) {
+        DataSourceRegistry registry = mock();
+        when(registry.admission()).thenReturn(admission);
+        when(registry.entries()).thenReturn(List.of(members));
         return Objects.requireNonNull(
-                new ConcordatHealthIndicator(new ParticipantHealth(arrivals, () -> null, Map::of)).health(true));
+                new ConcordatHealthIndicator(new ParticipantHealth(registry, () -> null, Map::of)).health(true));
     }
 
     @Test
     void waitingBranchesAreShownWithoutAffectingTheStatus() {
-        when(admission.examined(orders)).thenReturn(vitals(10));
+        when(admission.check(orders)).thenReturn(vitals(10));
         when(admission.admits(orders)).thenReturn(true);
 
         Health health = health(orders);
@@ -73,8 +73,8 @@ class ConcordatHealthIndicatorTest {
 
     @Test
     void reportsBranchesThatThisServiceMayNotFinish() {
-        when(admission.examined(orders)).thenReturn(vitals(10));
-        when(orders.database().mayWait()).thenReturn(true);
+        when(admission.check(orders)).thenReturn(vitals(10));
+        when(orders.database().mayHavePreparedBranches()).thenReturn(true);
         when(orders.database().unfinishable()).thenReturn(List.of("gid: prepared, owner x"));
 
         assertThat(health(orders).getDetails()).containsEntry("unfinishable", List.of("gid: prepared, owner x"));
@@ -82,8 +82,8 @@ class ConcordatHealthIndicatorTest {
 
     @Test
     void showsEachDatabaseAndIsDownIfAnyIsUnfit() {
-        when(admission.examined(orders)).thenReturn(vitals(10));
-        when(admission.examined(stock)).thenReturn(vitals(0));
+        when(admission.check(orders)).thenReturn(vitals(10));
+        when(admission.check(stock)).thenReturn(vitals(0));
 
         Health health = health(orders, stock);
 
@@ -94,7 +94,7 @@ class ConcordatHealthIndicatorTest {
 
     @Test
     void reportsADatabaseThatCannotBeChecked() {
-        when(admission.examined(orders)).thenThrow(new IllegalStateException("gone"));
+        when(admission.check(orders)).thenThrow(new IllegalStateException("gone"));
 
         Health health = health(orders);
 

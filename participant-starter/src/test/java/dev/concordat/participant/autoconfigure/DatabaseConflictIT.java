@@ -26,7 +26,7 @@ class DatabaseConflictIT {
     void anInstanceWhoseDatabaseConflictsDoesNotStart() {
         Database database = PostgresServer.shared().createDatabase();
         try (StubCoordinator coordinator = new StubCoordinator()) {
-            coordinator.behave(request -> new StubCoordinator.Answer(
+            coordinator.respondWith(request -> new StubCoordinator.Response(
                     409, "{\"type\":\"urn:concordat:problem:database-conflict\",\"detail\":\"both names\"}"));
 
             assertThatThrownBy(() -> new SpringApplicationBuilder(Job.class)

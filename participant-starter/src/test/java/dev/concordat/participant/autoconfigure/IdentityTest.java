@@ -27,7 +27,7 @@ class IdentityTest {
         Identity usual = IdentitySettings.of(properties(Map.of()), "shop");
 
         assertThat(usual.participant()).hasToString("shop");
-        assertThat(usual.missing()).isNull();
+        assertThat(usual.missingSetting()).isNull();
         assertThat(of("concordat.participant.name", "bank").participant()).hasToString("bank");
     }
 
@@ -36,7 +36,7 @@ class IdentityTest {
         Identity first = IdentitySettings.of(properties(Map.of()), "shop");
         Identity second = IdentitySettings.of(properties(Map.of()), "shop");
 
-        assertThat(first.instance()).isNotBlank().isEqualTo(first.life()).isNotEqualTo(second.instance());
+        assertThat(first.instance()).isNotBlank().isEqualTo(first.incarnation()).isNotEqualTo(second.instance());
     }
 
     @Test
@@ -44,7 +44,7 @@ class IdentityTest {
         Identity identity = of("concordat.participant.instance", "shop-1");
 
         assertThat(identity.instance()).isEqualTo("shop-1");
-        assertThat(identity.life()).matches("shop-1\\.[0-9a-f]{8}");
+        assertThat(identity.incarnation()).matches("shop-1\\.[0-9a-f]{8}");
     }
 
     @Test
@@ -72,6 +72,6 @@ class IdentityTest {
 
         assertThat(nobody.participant()).hasToString("nobody");
         assertThat(nobody.instance()).isNotBlank();
-        assertThat(nobody.missing()).contains("has no participant name", "Set concordat.participant.name");
+        assertThat(nobody.missingSetting()).contains("has no participant name", "Set concordat.participant.name");
     }
 }

@@ -51,14 +51,14 @@ class IncompleteCommitsTest {
     private static void commit(GlobalTransactionTemplate template) {
         template.execute(GlobalTransactionOptions.DEFAULTS, transaction -> {
             var registry = BranchScope.current().orElseThrow().branches();
-            registry.voted(registry.openLocal(), Vote.PREPARED);
-            registry.answered(registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
+            registry.recordVote(registry.openLocal(), Vote.PREPARED);
+            registry.recordResponse(registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
             return "done";
         });
     }
 
-    private void hotelIsLate() {
-        coordinator.behave(request -> new StubCoordinator.Answer(200, """
+    private void givenSlowParticipant() {
+        coordinator.respondWith(request -> new StubCoordinator.Response(200, """
                 {"status":"committing","decision":"commit","branches":[
                   {"branch":"1","participant":"travel","state":"committed"},
                   {"branch":"2","participant":"hotel","state":"prepared"}]}"""));
@@ -66,7 +66,7 @@ class IncompleteCommitsTest {
 
     @Test
     void lateParticipantIsCountedEachTimeAndLoggedOnce(CapturedOutput output) {
-        hotelIsLate();
+        givenSlowParticipant();
 
         commitTwice("1500ms");
 
@@ -81,7 +81,7 @@ class IncompleteCommitsTest {
 
     @Test
     void applicationThatDoesNotWaitIsCountedButNotWarned(CapturedOutput output) {
-        hotelIsLate();
+        givenSlowParticipant();
 
         commitTwice("0");
 

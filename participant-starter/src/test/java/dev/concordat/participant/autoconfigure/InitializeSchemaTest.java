@@ -13,7 +13,7 @@ class InitializeSchemaTest {
         return new Binder(new MapConfigurationPropertySource(settings))
                 .bindOrCreate("concordat", ConcordatProperties.class)
                 .participant()
-                .initializesSchema();
+                .effectiveInitializationMode();
     }
 
     @Test

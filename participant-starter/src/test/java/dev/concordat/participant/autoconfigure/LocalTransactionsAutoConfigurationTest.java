@@ -54,7 +54,7 @@ class LocalTransactionsAutoConfigurationTest {
         return manager;
     }
 
-    private static Optional<String> doomedByARollbackOf(AbstractPlatformTransactionManager manager) {
+    private static Optional<String> abortCauseAfterRollback(AbstractPlatformTransactionManager manager) {
         LocalTransactionsAutoConfiguration.concordatLocalTransactions(new MockEnvironment())
                 .postProcessBeforeInitialization(manager, "manager");
         BranchScope scope = new BranchScope(
@@ -73,9 +73,9 @@ class LocalTransactionsAutoConfigurationTest {
     void emptyJpaRollbackOnAParticipatingDatabaseAborts() {
         BranchEnlistment enlistment = Mockito.mock(Answers.RETURNS_DEEP_STUBS);
 
-        assertThat(doomedByARollbackOf(jpa(new EnlistingDataSource(plain, enlistment))))
+        assertThat(abortCauseAfterRollback(jpa(new EnlistingDataSource(plain, enlistment))))
                 .contains("rolled-back");
-        assertThat(doomedByARollbackOf(new Manager(Mockito.mock(EntityManagerFactory.class))))
+        assertThat(abortCauseAfterRollback(new Manager(Mockito.mock(EntityManagerFactory.class))))
                 .contains("rolled-back");
     }
 
@@ -83,18 +83,18 @@ class LocalTransactionsAutoConfigurationTest {
     void emptyJdbcRollbackDoesNotAbort() {
         BranchEnlistment enlistment = Mockito.mock(Answers.RETURNS_DEEP_STUBS);
 
-        assertThat(doomedByARollbackOf(new JdbcTransactionManager(new EnlistingDataSource(plain, enlistment))))
+        assertThat(abortCauseAfterRollback(new JdbcTransactionManager(new EnlistingDataSource(plain, enlistment))))
                 .isEmpty();
     }
 
     @Test
     void rollbackOfANonJdbcResourceDoesNotAbort() {
-        assertThat(doomedByARollbackOf(new Manager("a factory of connections to a broker")))
+        assertThat(abortCauseAfterRollback(new Manager("a factory of connections to a broker")))
                 .isEmpty();
     }
 
     @Test
     void rollbackOnAnExcludedDatabaseDoesNotAbort() {
-        assertThat(doomedByARollbackOf(jpa(plain))).isEmpty();
+        assertThat(abortCauseAfterRollback(jpa(plain))).isEmpty();
     }
 }

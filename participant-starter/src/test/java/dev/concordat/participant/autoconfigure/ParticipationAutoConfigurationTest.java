@@ -31,7 +31,7 @@ class ParticipationAutoConfigurationTest {
                     ParticipationAutoConfiguration.class,
                     LocalTransactionsAutoConfiguration.class));
 
-    private static ListAssert<Tuple> told(ApplicationContext context) {
+    private static ListAssert<Tuple> assertThatReport(ApplicationContext context) {
         return assertThat(context.getBeansOfType(Participation.Source.class).values().stream()
                 .flatMap(source -> StreamSupport.stream(source.all().spliterator(), false))
                 .map(one -> Tuple.tuple(one.name(), one.kind(), one.status()))
@@ -47,7 +47,7 @@ class ParticipationAutoConfigurationTest {
         runner.withBean("plain", RestClient.class, RestClient::create)
                 .withBean("old", RestTemplate.class, RestTemplate::new)
                 .run(context -> {
-                    told(context)
+                    assertThatReport(context)
                             .containsExactlyInAnyOrder(
                                     Tuple.tuple("plain", "RestClient", Participation.Status.UNKNOWN),
                                     Tuple.tuple("old", "RestTemplate", Participation.Status.UNKNOWN));
@@ -60,22 +60,22 @@ class ParticipationAutoConfigurationTest {
                                             .requestInterceptor(interceptor(context))
                                             .build());
 
-                    told(context)
+                    assertThatReport(context)
                             .contains(
-                                    Tuple.tuple("joining", "RestClient", Participation.Status.TAKES_PART),
-                                    Tuple.tuple("old", "RestTemplate", Participation.Status.TAKES_PART));
+                                    Tuple.tuple("joining", "RestClient", Participation.Status.PARTICIPATING),
+                                    Tuple.tuple("old", "RestTemplate", Participation.Status.PARTICIPATING));
                 });
     }
 
     @Test
     void reportDoesNotCreateLazyBeans() {
         runner.withBean("late", RestClient.class, RestClient::create, definition -> definition.setLazyInit(true))
-                .run(context -> told(context).isEmpty());
+                .run(context -> assertThatReport(context).isEmpty());
     }
 
     @Test
     void executorIsReportedAsUnknown() {
-        runner.withBean("workers", Executor.class, () -> Runnable::run).run(context -> told(context)
+        runner.withBean("workers", Executor.class, () -> Runnable::run).run(context -> assertThatReport(context)
                 .containsExactly(Tuple.tuple("workers", "executor", Participation.Status.UNKNOWN)));
     }
 

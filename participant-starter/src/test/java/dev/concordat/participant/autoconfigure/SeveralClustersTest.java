@@ -15,7 +15,7 @@ import dev.concordat.participant.internal.discovery.ServiceRegistry;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.web.BranchContextFilter;
-import dev.concordat.participant.internal.web.Holders;
+import dev.concordat.participant.internal.web.HolderLocator;
 import dev.concordat.participant.internal.web.Withdrawal;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
@@ -71,7 +71,7 @@ class SeveralClustersTest {
     private static StubCoordinator cluster(String id) {
         StubCoordinator stub = new StubCoordinator();
         String view = "{\"cluster\":\"" + id + "\",\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}";
-        stub.behave(request -> new StubCoordinator.Answer(200, view));
+        stub.respondWith(request -> new StubCoordinator.Response(200, view));
         return stub;
     }
 
@@ -99,7 +99,7 @@ class SeveralClustersTest {
     void clusterThatStopsRespondingLosesItsShare() {
         two.run(context -> {
             awaitChosen(context, "a", "b");
-            a.behave(StubCoordinator::refusing);
+            a.respondWith(StubCoordinator::refusing);
             awaitChosen(context, "b");
         });
     }
@@ -142,7 +142,7 @@ class SeveralClustersTest {
 
     @Test
     void furtherClusterThatReportsNoIdIsNeverAskedForOutcomes() {
-        b.behave(request -> new StubCoordinator.Answer(200, "{\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}"));
+        b.respondWith(request -> new StubCoordinator.Response(200, "{\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}"));
         two.run(context -> {
             await().atMost(LIMIT)
                     .untilAsserted(
@@ -186,7 +186,7 @@ class SeveralClustersTest {
                         .format());
         MockHttpServletResponse response = new MockHttpServletResponse();
         new BranchContextFilter(
-                        SHOP, context.getBean(Clusters.class), scope -> null, Withdrawal.NONE, "i-1", Holders.NONE)
+                        SHOP, context.getBean(Clusters.class), scope -> null, Withdrawal.NONE, "i-1", HolderLocator.NONE)
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

@@ -40,8 +40,8 @@ class SplitClusterTest {
                 {"node":"n1","leader":"n1","term":1,"members":[{"node":"n1","role":"leader","url":"%s"}],
                  "log":{"lastIndex":3,"commitIndex":3,"appliedIndex":3,"snapshotIndex":-1}}
                 """.formatted(node.url());
-        node.behave(request -> request.path().equals("/v1/cluster")
-                ? new StubCoordinator.Answer(200, view)
+        node.respondWith(request -> request.path().equals("/v1/cluster")
+                ? new StubCoordinator.Response(200, view)
                 : StubCoordinator.committing(request));
     }
 
@@ -66,7 +66,7 @@ class SplitClusterTest {
     @Test
     void runningServiceStopsSendingCommits() {
         standAlone(first);
-        second.behave(StubCoordinator::refusing);
+        second.respondWith(StubCoordinator::refusing);
 
         service.run(context -> {
             CoordinatorClient client = context.getBean(CoordinatorClient.class);

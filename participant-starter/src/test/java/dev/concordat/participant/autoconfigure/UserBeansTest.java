@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Bean;
 class UserBeansTest {
 
     /** Beans of a public type that never back off, with the reason. */
-    private static final Map<String, String> GIVE_WAY_TO_NOBODY = Map.ofEntries(
+    private static final Map<String, String> UNCONDITIONAL_BEANS = Map.ofEntries(
             entry("globalTransactionalPostProcessor", "only hands the advisor on, and that one gives way"),
             entry(
                     "concordatToleratesRollbackPostProcessor",
@@ -43,14 +43,14 @@ class UserBeansTest {
             .should(new ArchCondition<JavaMethod>("give way to a bean of the application") {
                 @Override
                 public void check(JavaMethod item, ConditionEvents events) {
-                    boolean gives = item.isAnnotatedWith(ConditionalOnMissingBean.class);
-                    boolean excepted = GIVE_WAY_TO_NOBODY.containsKey(item.getName());
+                    boolean backsOff = item.isAnnotatedWith(ConditionalOnMissingBean.class);
+                    boolean excepted = UNCONDITIONAL_BEANS.containsKey(item.getName());
                     boolean ours = !item.getRawReturnType().getModifiers().contains(JavaModifier.PUBLIC)
                             || item.getRawReturnType().getPackageName().contains(".internal.");
                     events.add(new SimpleConditionEvent(
                             item,
-                            excepted ? !gives : gives || ours,
-                            item.getFullName() + (gives ? " gives way" : " does not give way")));
+                            excepted ? !backsOff : backsOff || ours,
+                            item.getFullName() + (backsOff ? " gives way" : " does not give way")));
                 }
             })
             .because("a starter is polite; a type that is not public can be made by nobody else, and is ours alone");
@@ -62,6 +62,6 @@ class UserBeansTest {
                 .filter(method -> method.isAnnotatedWith(Bean.class))
                 .map(JavaMethod::getName)
                 .collect(Collectors.toSet());
-        assertThat(beans).containsAll(GIVE_WAY_TO_NOBODY.keySet());
+        assertThat(beans).containsAll(UNCONDITIONAL_BEANS.keySet());
     }
 }

@@ -104,7 +104,7 @@ class CallsIT {
     }
 
     @Nested
-    class AFailedCall {
+    class FailedCall {
 
         @Test
         void isLeftOutOfTheCommitOfASuccessfulRetry() throws Exception {
@@ -271,7 +271,7 @@ class CallsIT {
     }
 
     @Nested
-    class ARedirect {
+    class Redirects {
 
         private RestClient client(String kind) {
             ClientHttpRequestFactoryBuilder<?> builder =
@@ -281,9 +281,9 @@ class CallsIT {
                         case "simple" -> ClientHttpRequestFactoryBuilder.simple();
                         default -> ClientHttpRequestFactoryBuilder.httpComponents();
                     };
-            HttpClientSettings still = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
+            HttpClientSettings noRedirects = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             return RestClient.builder()
-                    .requestFactory(new NonRedirectingRequestFactory(builder.build(), () -> builder.build(still), true))
+                    .requestFactory(new NonRedirectingRequestFactory(builder.build(), () -> builder.build(noRedirects), true))
                     .requestInterceptor(travel.bean(BranchPropagationInterceptor.class))
                     .build();
         }
@@ -348,9 +348,9 @@ class CallsIT {
         @ValueSource(booleans = {true, false})
         void losesNoVoteWithALoadBalancedClient(boolean balancedBelow) throws Exception {
             ClientHttpRequestFactoryBuilder<?> jdk = ClientHttpRequestFactoryBuilder.jdk();
-            HttpClientSettings still = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
+            HttpClientSettings noRedirects = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             RestClient client = balanced(
-                    new NonRedirectingRequestFactory(jdk.build(), () -> jdk.build(still), true), balancedBelow);
+                    new NonRedirectingRequestFactory(jdk.build(), () -> jdk.build(noRedirects), true), balancedBelow);
             journeys.run(() -> assertThat(client.post()
                             .uri("http://hotels/see-other/room")
                             .retrieve()
@@ -386,7 +386,7 @@ class CallsIT {
         private RestClient balanced(ClientHttpRequestFactory factory, boolean balancedBelow) {
             BranchPropagationInterceptor ours = new BranchPropagationInterceptor(
                     new OutgoingCalls(new PropagationHosts(List.of("hotels", "127.0.0.1"), List.of())));
-            LoadBalancerInterceptor balancer = new LoadBalancerInterceptor(new OneInstance(URI.create(hotel.url(""))));
+            LoadBalancerInterceptor balancer = new LoadBalancerInterceptor(new SingleInstanceLoadBalancer(URI.create(hotel.url(""))));
             return RestClient.builder()
                     .requestFactory(factory)
                     .requestInterceptors(

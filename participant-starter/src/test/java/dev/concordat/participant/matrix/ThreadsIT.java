@@ -63,13 +63,13 @@ class ThreadsIT {
     }
 
     /** Asserts that the work runs in the transaction, and is rolled back when the transaction fails afterwards. */
-    private void assertThatItJoins(Runnable handing) {
-        global.alone(handing);
+    private void assertJoins(Runnable submission) {
+        global.alone(submission);
         assertThat(matrix.settledRows()).isNotEmpty();
         matrix.clear();
 
         assertThatThrownBy(() -> global.alone(() -> {
-                    handing.run();
+                    submission.run();
                     throw new IllegalStateException("after all");
                 }))
                 .hasMessage("after all");
@@ -78,14 +78,14 @@ class ThreadsIT {
 
     @Test
     void anAsyncMethodJoinsItsCallersTransaction() {
-        assertThatItJoins(() -> around.async(() -> ledger.write("a")).join());
+        assertJoins(() -> around.async(() -> ledger.write("a")).join());
     }
 
     @Test
     void asyncMethodJoinsOnAnExistingThreadOfAJdkPool() {
         around.asyncOnForeignPool(() -> {}).join();
 
-        assertThatItJoins(
+        assertJoins(
                 () -> around.asyncOnForeignPool(() -> ledger.write("a")).join());
     }
 
@@ -108,13 +108,13 @@ class ThreadsIT {
 
     @Test
     void unobservedAsyncFailureAborts() {
-        for (Runnable handing : unheard(() -> {
+        for (Runnable submission : fireAndForget(() -> {
             ledger.write("b");
             fail();
         })) {
             assertThatThrownBy(() -> global.alone(() -> {
                         ledger.write("a");
-                        handing.run();
+                        submission.run();
                     }))
                     .isInstanceOf(GlobalTransactionAbortedException.class)
                     .hasMessageContaining("the call was refused");
@@ -122,7 +122,7 @@ class ThreadsIT {
         }
     }
 
-    private List<Runnable> unheard(Runnable work) {
+    private List<Runnable> fireAndForget(Runnable work) {
         return List.of(() -> around.forgotten(work), () -> matrix.bean(ThreadPoolTaskExecutor.class)
                 .execute(work));
     }
@@ -130,10 +130,10 @@ class ThreadsIT {
     /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
     @Test
     void unobservedRejectedWriteAborts() {
-        for (Runnable handing : unheard(() -> ledger.writeBare("b"))) {
+        for (Runnable submission : fireAndForget(() -> ledger.writeBare("b"))) {
             assertThatThrownBy(() -> global.alone(() -> {
                         ledger.write("a");
-                        handing.run();
+                        submission.run();
                     }))
                     .isInstanceOf(GlobalTransactionAbortedException.class);
             assertThat(matrix.settledRows()).isEmpty();
@@ -142,9 +142,9 @@ class ThreadsIT {
 
     @Test
     void failureOfNonParticipatingWorkDoesNotAbort() {
-        for (Runnable handing : unheard(ThreadsIT::fail)) {
+        for (Runnable submission : fireAndForget(ThreadsIT::fail)) {
             global.alone(() -> {
-                handing.run();
+                submission.run();
                 ledger.write("a");
             });
             assertThat(matrix.settledRows()).containsExactly("a");
@@ -171,7 +171,7 @@ class ThreadsIT {
         ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
         executor.submit(() -> {}).get();
 
-        assertThatItJoins(() ->
+        assertJoins(() ->
                 CompletableFuture.runAsync(() -> ledger.write("a"), executor).join());
     }
 
@@ -194,19 +194,19 @@ class ThreadsIT {
 
     @Test
     void wrappedWorkJoinsOnAnyThread() {
-        assertThatItJoins(() -> CompletableFuture.supplyAsync(GlobalTransactionContext.wrapSupplier(() -> {
+        assertJoins(() -> CompletableFuture.supplyAsync(GlobalTransactionContext.wrapSupplier(() -> {
                     ledger.write("a");
                     return "a";
                 }))
                 .join());
         matrix.clear();
         ExecutorService foreign = GlobalTransactionContext.wrap(matrix.bean(ExecutorService.class));
-        assertThatItJoins(() -> join(foreign.submit(() -> ledger.write("b"))));
+        assertJoins(() -> join(foreign.submit(() -> ledger.write("b"))));
     }
 
     @Test
     void reactorPropagatesTheTransactionToItsThreads() {
-        assertThatItJoins(() -> Mono.fromRunnable(() -> ledger.write("a"))
+        assertJoins(() -> Mono.fromRunnable(() -> ledger.write("a"))
                 .subscribeOn(Schedulers.boundedElastic())
                 .block());
     }
@@ -216,8 +216,8 @@ class ThreadsIT {
         CircuitBreaker bank = matrix.bean(CircuitBreakerFactory.class).create("bank");
         assertThat(bank.run(() -> "its thread is there")).isNotNull();
 
-        assertThatItJoins(() -> assertThat(bank.run(() -> write("a"))).isEqualTo("a"));
-        assertThatItJoins(() ->
+        assertJoins(() -> assertThat(bank.run(() -> write("a"))).isEqualTo("a"));
+        assertJoins(() ->
                 assertThat(bank.run(() -> write("b"), failure -> "fallback")).isEqualTo("b"));
     }
 
@@ -225,7 +225,7 @@ class ThreadsIT {
     void workSkippedByAnOpenCircuitBreakerIsNotAwaited() {
         CircuitBreaker open = matrix.bean(CircuitBreakerFactory.class).create(PooledBreakers.OPEN);
 
-        assertThatItJoins(() -> assertThat(open.run(() -> write("never"), failure -> write("fallback")))
+        assertJoins(() -> assertThat(open.run(() -> write("never"), failure -> write("fallback")))
                 .isEqualTo("fallback"));
     }
 
@@ -238,7 +238,7 @@ class ThreadsIT {
     void bulkheadThreadPoolPropagatesTheTransaction() {
         around.inABulkhead(() -> {}).join();
 
-        assertThatItJoins(() -> around.inABulkhead(() -> ledger.write("a")).join());
+        assertJoins(() -> around.inABulkhead(() -> ledger.write("a")).join());
 
         around.inABulkhead(() -> ledger.write("afterwards")).join();
         assertThat(matrix.settledRows()).containsExactly("afterwards");

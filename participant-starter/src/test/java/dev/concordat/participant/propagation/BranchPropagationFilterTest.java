@@ -28,12 +28,12 @@ import reactor.core.publisher.Mono;
 
 class BranchPropagationFilterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
 
-    private final Begun begun = new Begun();
-    private final BranchPropagationFilter filter = new BranchPropagationFilter(begun.calls);
+    private final BoundTransaction boundTransaction = new BoundTransaction();
+    private final BranchPropagationFilter filter = new BranchPropagationFilter(boundTransaction.calls);
     private final BodyInserter<String, ? super ClientHttpRequest> body = BodyInserters.fromValue("two beds");
-    private final ClientRequest request = ClientRequest.create(HttpMethod.POST, Begun.HOTEL)
+    private final ClientRequest request = ClientRequest.create(HttpMethod.POST, BoundTransaction.HOTEL)
             .header("Authorization", "secret")
             .header("Accept", "text/plain")
             .body(body)
@@ -42,45 +42,45 @@ class BranchPropagationFilterTest {
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void callSendsItsBranchAndRecordsTheVote() {
-        filter.filter(request, answers(200, null, false)).block(SOON);
+        filter.filter(request, respondingWith(200, null, false)).block(WAIT_LIMIT);
 
-        assertThat(begun.isHeaderOf("1", false, header(sent.get(0)))).isTrue();
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.isHeaderOf("1", false, header(sent.get(0)))).isTrue();
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void scopeInReactorsContextTakesPrecedence() {
-        Mono<ClientResponse> call = filter.filter(request, answers(200, null, false))
-                .contextWrite(context -> context.put(BranchPropagationFilter.CONTEXT_KEY, begun.scope));
-        begun.close();
+        Mono<ClientResponse> call = filter.filter(request, respondingWith(200, null, false))
+                .contextWrite(context -> context.put(BranchPropagationFilter.CONTEXT_KEY, boundTransaction.scope));
+        boundTransaction.close();
 
-        call.block(SOON);
+        call.block(WAIT_LIMIT);
 
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void exchangeCreatedInATransactionJoinsItOnAnyThread() {
-        WebClient.Builder builder = WebClient.builder().exchangeFunction(answers(200, null, false));
+        WebClient.Builder builder = WebClient.builder().exchangeFunction(respondingWith(200, null, false));
         filter.customize(builder);
-        Mono<?> call = builder.build().get().uri(Begun.HOTEL).retrieve().toBodilessEntity();
-        begun.close();
+        Mono<?> call = builder.build().get().uri(BoundTransaction.HOTEL).retrieve().toBodilessEntity();
+        boundTransaction.close();
 
-        call.block(SOON);
+        call.block(WAIT_LIMIT);
 
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void exchangeOutsideATransactionIsUnchanged() {
-        begun.close();
+        boundTransaction.close();
 
-        filter.filter(request, answers(200, null, false)).block(SOON);
+        filter.filter(request, respondingWith(200, null, false)).block(WAIT_LIMIT);
 
         assertThat(header(sent.get(0))).isNull();
     }
@@ -88,24 +88,24 @@ class BranchPropagationFilterTest {
     @Test
     void aCallThatFailedCannotBeCommitted() {
         assertThatThrownBy(() -> filter.filter(request, out -> Mono.error(new IOException("reset")))
-                        .block(SOON))
+                        .block(WAIT_LIMIT))
                 .hasRootCauseMessage("reset");
 
-        assertThat(begun.registry.rollbackOnly())
-                .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("IOException"));
+        assertThat(boundTransaction.registry.rollbackOnly())
+                .hasValueSatisfying(abortCause -> assertThat(abortCause.detail()).endsWith("IOException"));
     }
 
     @Test
     void unawaitedCallCannotBeCommitted() {
         filter.filter(request, out -> Mono.never()).subscribe().dispose();
 
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
     void delegatedRedirectIsFollowedAsTheClientWould() {
         ClientResponse last =
-                filter.filter(request, answers(303, "http://other/b", true)).block(SOON);
+                filter.filter(request, respondingWith(303, "http://other/b", true)).block(WAIT_LIMIT);
 
         assertThat(sent).hasSize(2);
         ClientRequest hop = sent.get(1);
@@ -120,16 +120,16 @@ class BranchPropagationFilterTest {
 
     @Test
     void aHopThatKeepsItsBodyHasABranchOfItsOwn() {
-        filter.filter(request, answers(307, "/b", true)).block(SOON);
+        filter.filter(request, respondingWith(307, "/b", true)).block(WAIT_LIMIT);
 
         assertThat(sent.get(1).body()).isSameAs(body);
-        assertThat(begun.isHeaderOf("2", false, header(sent.get(1)))).isTrue();
-        assertThat(begun.committed()).containsExactly("1", "2");
+        assertThat(boundTransaction.isHeaderOf("2", false, header(sent.get(1)))).isTrue();
+        assertThat(boundTransaction.committed()).containsExactly("1", "2");
     }
 
     @Test
     void undelegatedRedirectIsReturned() {
-        assertThat(filter.filter(request, answers(302, "/b", false)).block(SOON))
+        assertThat(filter.filter(request, respondingWith(302, "/b", false)).block(WAIT_LIMIT))
                 .extracting(ClientResponse::statusCode)
                 .isEqualTo(HttpStatus.FOUND);
         assertThat(sent).hasSize(1);
@@ -139,36 +139,36 @@ class BranchPropagationFilterTest {
     void redirectLoopStopsAfterTenHops() {
         ExchangeFunction loop = out -> Mono.deferContextual(context -> {
             sent.add(out);
-            NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.Answering.class));
-            return Mono.just(answer(302, "/rooms", Integer.toString(sent.size())));
+            NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.CallMarker.class));
+            return Mono.just(response(302, "/rooms", Integer.toString(sent.size())));
         });
 
-        assertThat(filter.filter(request, loop).block(SOON))
+        assertThat(filter.filter(request, loop).block(WAIT_LIMIT))
                 .extracting(ClientResponse::statusCode)
                 .isEqualTo(HttpStatus.FOUND);
         assertThat(sent).hasSize(1 + Redirect.MAX_HOPS);
     }
 
     /** The first response has this status; later ones are 200. */
-    private ExchangeFunction answers(int first, @Nullable String location, boolean redirectsOurs) {
+    private ExchangeFunction respondingWith(int first, @Nullable String location, boolean redirectsOurs) {
         return out -> Mono.deferContextual(context -> {
             sent.add(out);
             String header = header(out);
             String branch = header == null
                     ? "1"
                     : TransactionHeader.parse(header).branch().value();
-            ClientResponse response = sent.size() == 1 ? answer(first, location, branch) : answer(200, null, branch);
-            if (redirectsOurs && context.hasKey(NonRedirectingConnector.Answering.class)) {
-                NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.Answering.class));
+            ClientResponse response = sent.size() == 1 ? response(first, location, branch) : response(200, null, branch);
+            if (redirectsOurs && context.hasKey(NonRedirectingConnector.CallMarker.class)) {
+                NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.CallMarker.class));
             }
             return Mono.just(response);
         });
     }
 
-    private static ClientResponse answer(int status, @Nullable String location, String branch) {
+    private static ClientResponse response(int status, @Nullable String location, String branch) {
         return ClientResponse.create(HttpStatus.valueOf(status))
                 .headers(headers -> {
-                    headers.set(BranchesHeader.NAME, Begun.votes(branch));
+                    headers.set(BranchesHeader.NAME, BoundTransaction.votes(branch));
                     if (location != null) {
                         headers.set("Location", location);
                     }

@@ -26,32 +26,32 @@ import org.springframework.mock.http.client.MockClientHttpResponse;
 
 class BranchPropagationInterceptorTest {
 
-    private final Begun begun = new Begun();
-    private final BranchPropagationInterceptor interceptor = new BranchPropagationInterceptor(begun.calls);
-    private final MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.POST, Begun.HOTEL);
+    private final BoundTransaction boundTransaction = new BoundTransaction();
+    private final BranchPropagationInterceptor interceptor = new BranchPropagationInterceptor(boundTransaction.calls);
+    private final MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.POST, BoundTransaction.HOTEL);
     private final List<Sent> sent = new ArrayList<>();
     private final List<ClosedResponse> given = new ArrayList<>();
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void callSendsItsBranchAndRecordsTheVote() throws IOException {
-        interceptor.intercept(request, new byte[1], answers(200, null, false));
+        interceptor.intercept(request, new byte[1], respondingWith(200, null, false));
 
-        assertThat(begun.isHeaderOf("1", false, sent.get(0).header())).isTrue();
+        assertThat(boundTransaction.isHeaderOf("1", false, sent.get(0).header())).isTrue();
         assertThat(sent.get(0).length()).isOne();
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void callOutsideATransactionIsUnchanged() throws IOException {
-        begun.close();
+        boundTransaction.close();
 
         assertThat(interceptor
-                        .intercept(request, new byte[1], answers(200, null, false))
+                        .intercept(request, new byte[1], respondingWith(200, null, false))
                         .getStatusCode())
                 .isEqualTo(HttpStatus.OK);
         assertThat(sent).extracting(Sent::header).containsExactly((String) null);
@@ -64,7 +64,7 @@ class BranchPropagationInterceptorTest {
                 }))
                 .hasMessage("reset");
 
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
@@ -74,15 +74,15 @@ class BranchPropagationInterceptorTest {
 
         assertThatThrownBy(() -> interceptor.intercept(request, new byte[0], (out, body) -> response))
                 .hasMessage("cut off");
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
         Mockito.verify(response).close();
     }
 
     @Test
     void lateResponseIsClosedAndDiscarded() {
         assertThatThrownBy(() -> interceptor.intercept(request, new byte[0], (out, body) -> {
-                    begun.registry.seal();
-                    return answer(200, null, "1");
+                    boundTransaction.registry.seal();
+                    return response(200, null, "1");
                 }))
                 .hasMessageContaining("responded too late");
         assertThat(given).allMatch(response -> response.closed);
@@ -93,7 +93,7 @@ class BranchPropagationInterceptorTest {
         request.getHeaders().set("Authorization", "secret");
         request.getHeaders().set("Accept", "text/plain");
 
-        ClientHttpResponse last = interceptor.intercept(request, new byte[1], answers(303, "http://other/b", true));
+        ClientHttpResponse last = interceptor.intercept(request, new byte[1], respondingWith(303, "http://other/b", true));
 
         assertThat(sent).hasSize(2);
         Sent hop = sent.get(1);
@@ -110,21 +110,21 @@ class BranchPropagationInterceptorTest {
 
     @Test
     void aHopThatKeepsItsBodyHasABranchOfItsOwn() throws IOException {
-        interceptor.intercept(request, new byte[1], answers(307, "/b", true));
+        interceptor.intercept(request, new byte[1], respondingWith(307, "/b", true));
 
         assertThat(sent.get(1).length()).isOne();
-        assertThat(begun.isHeaderOf("2", false, sent.get(1).header())).isTrue();
-        assertThat(begun.committed()).containsExactly("1", "2");
+        assertThat(boundTransaction.isHeaderOf("2", false, sent.get(1).header())).isTrue();
+        assertThat(boundTransaction.committed()).containsExactly("1", "2");
     }
 
     @Test
     void redirectIsReturnedIfTheClientFollowsOrDisablesRedirects() throws IOException {
         assertThat(interceptor
-                        .intercept(request, new byte[0], (out, body) -> answer(302, "/b", "1"))
+                        .intercept(request, new byte[0], (out, body) -> response(302, "/b", "1"))
                         .getStatusCode())
                 .isEqualTo(HttpStatus.FOUND);
         assertThat(interceptor
-                        .intercept(request, new byte[0], answers(302, "/b", false))
+                        .intercept(request, new byte[0], respondingWith(302, "/b", false))
                         .getStatusCode())
                 .isEqualTo(HttpStatus.FOUND);
         assertThat(sent).hasSize(1);
@@ -134,7 +134,7 @@ class BranchPropagationInterceptorTest {
     void redirectLoopStopsAfterTenHops() throws IOException {
         ClientHttpRequestExecution loop = (out, body) -> {
             sent.add(Sent.of(out, body));
-            return new DeferredResponse(answer(302, "/rooms", Integer.toString(sent.size())), true);
+            return new DeferredResponse(response(302, "/rooms", Integer.toString(sent.size())), true);
         };
 
         assertThat(interceptor.intercept(request, new byte[0], loop).getStatusCode())
@@ -146,7 +146,7 @@ class BranchPropagationInterceptorTest {
      * The first response has this status, and comes from a client that leaves redirects to the starter; later ones are
      * 200.
      */
-    private ClientHttpRequestExecution answers(int first, @Nullable String location, boolean follows) {
+    private ClientHttpRequestExecution respondingWith(int first, @Nullable String location, boolean follows) {
         return (out, body) -> {
             sent.add(Sent.of(out, body));
             String branch = out.getHeaders().getFirst(TransactionHeader.NAME) == null
@@ -155,13 +155,13 @@ class BranchPropagationInterceptorTest {
                             .branch()
                             .value();
             return new DeferredResponse(
-                    sent.size() == 1 ? answer(first, location, branch) : answer(200, null, branch), follows);
+                    sent.size() == 1 ? response(first, location, branch) : response(200, null, branch), follows);
         };
     }
 
-    private ClosedResponse answer(int status, @Nullable String location, String branch) {
+    private ClosedResponse response(int status, @Nullable String location, String branch) {
         ClosedResponse response = new ClosedResponse(status);
-        response.getHeaders().set(BranchesHeader.NAME, Begun.votes(branch));
+        response.getHeaders().set(BranchesHeader.NAME, BoundTransaction.votes(branch));
         if (location != null) {
             response.getHeaders().set("Location", location);
         }

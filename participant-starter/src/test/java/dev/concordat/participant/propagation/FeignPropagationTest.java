@@ -27,13 +27,13 @@ class FeignPropagationTest {
 
     private static final Request.Options FOLLOW = new Request.Options();
 
-    private final Begun begun = new Begun();
-    private final FeignPropagation propagation = new FeignPropagation(begun.calls);
+    private final BoundTransaction boundTransaction = new BoundTransaction();
+    private final FeignPropagation propagation = new FeignPropagation(boundTransaction.calls);
     private final List<Request> sent = new ArrayList<>();
     private final AtomicInteger closed = new AtomicInteger();
     private final Request request = Request.create(
             Request.HttpMethod.POST,
-            Begun.HOTEL.toString(),
+            BoundTransaction.HOTEL.toString(),
             Map.of(
                     "Accept", List.of("text/plain"),
                     "Authorization", List.of("secret"),
@@ -44,33 +44,33 @@ class FeignPropagationTest {
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void callReplacesACopiedHeaderAndRecordsTheVote() throws IOException {
-        Response response = propagation.enrich(answers(200, null)).execute(request, FOLLOW);
+        Response response = propagation.enrich(respondingWith(200, null)).execute(request, FOLLOW);
 
         assertThat(sent.get(0).headers().keySet()).containsOnlyOnce(TransactionHeader.NAME);
         assertThat(sent.get(0).headers().keySet()).doesNotContain("concordat-transaction");
-        assertThat(begun.isHeaderOf("1", false, header(sent.get(0)))).isTrue();
+        assertThat(boundTransaction.isHeaderOf("1", false, header(sent.get(0)))).isTrue();
         assertThat(sent.get(0).body()).hasSize(1);
         assertThat(response.request()).isSameAs(request);
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void callOpenedByAnOuterAdapterIsUnchanged() throws IOException {
-        OutgoingCall outer = begun.calls.open(Begun.HOTEL, null).orElseThrow();
+        OutgoingCall outer = boundTransaction.calls.open(BoundTransaction.HOTEL, null).orElseThrow();
         Request opened = Request.create(
                 Request.HttpMethod.GET,
-                Begun.HOTEL.toString(),
+                BoundTransaction.HOTEL.toString(),
                 Map.of(TransactionHeader.NAME, List.of(outer.header())),
                 null,
                 null,
                 null);
 
-        propagation.enrich(answers(200, null)).execute(opened, FOLLOW);
+        propagation.enrich(respondingWith(200, null)).execute(opened, FOLLOW);
 
         assertThat(sent).containsExactly(opened);
     }
@@ -80,13 +80,13 @@ class FeignPropagationTest {
         for (Class<? extends Client> type : List.of(Client.Default.class, Client.Proxied.class)) {
             Client known = Mockito.mock(type);
             Mockito.when(known.execute(ArgumentMatchers.any(), ArgumentMatchers.any()))
-                    .thenAnswer(call -> answers(200, null).execute(call.getArgument(0), call.getArgument(1)));
+                    .thenAnswer(call -> respondingWith(200, null).execute(call.getArgument(0), call.getArgument(1)));
 
             propagation.enrich(known).execute(request, FOLLOW);
         }
 
-        assertThat(begun.isHeaderOf("1", true, header(sent.get(0)))).isTrue();
-        assertThat(begun.isHeaderOf("2", true, header(sent.get(1)))).isTrue();
+        assertThat(boundTransaction.isHeaderOf("1", true, header(sent.get(0)))).isTrue();
+        assertThat(boundTransaction.isHeaderOf("2", true, header(sent.get(1)))).isTrue();
     }
 
     @Test
@@ -98,14 +98,14 @@ class FeignPropagationTest {
         assertThatThrownBy(() -> propagation.enrich(failing).execute(request, FOLLOW))
                 .hasMessage("reset");
 
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
     void noClientMayFollowRedirectsAutomatically() throws IOException {
         Client client = (out, options) -> {
             assertThat(options.isFollowRedirects()).isFalse();
-            return answers(200, null).execute(out, options);
+            return respondingWith(200, null).execute(out, options);
         };
 
         propagation.enrich(client).execute(request, FOLLOW);
@@ -115,7 +115,7 @@ class FeignPropagationTest {
 
     @Test
     void redirectIsFollowedAndTheFormerResponseIsClosed() throws IOException {
-        Response last = propagation.enrich(answers(303, "http://other/b")).execute(request, FOLLOW);
+        Response last = propagation.enrich(respondingWith(303, "http://other/b")).execute(request, FOLLOW);
 
         assertThat(sent).hasSize(2);
         Request hop = sent.get(1);
@@ -129,11 +129,11 @@ class FeignPropagationTest {
 
     @Test
     void aHopThatKeepsItsBodyHasABranchOfItsOwn() throws IOException {
-        propagation.enrich(answers(307, "/b")).execute(request, FOLLOW);
+        propagation.enrich(respondingWith(307, "/b")).execute(request, FOLLOW);
 
         assertThat(sent.get(1).body()).hasSize(1);
-        assertThat(begun.isHeaderOf("2", false, header(sent.get(1)))).isTrue();
-        assertThat(begun.committed()).containsExactly("1", "2");
+        assertThat(boundTransaction.isHeaderOf("2", false, header(sent.get(1)))).isTrue();
+        assertThat(boundTransaction.committed()).containsExactly("1", "2");
     }
 
     @Test
@@ -145,7 +145,7 @@ class FeignPropagationTest {
                 FOLLOW.readTimeoutUnit(),
                 false);
 
-        assertThat(propagation.enrich(answers(302, "/b")).execute(request, stay).status())
+        assertThat(propagation.enrich(respondingWith(302, "/b")).execute(request, stay).status())
                 .isEqualTo(302);
         assertThat(sent).hasSize(1);
     }
@@ -154,7 +154,7 @@ class FeignPropagationTest {
     void redirectLoopStopsAfterTenHops() throws IOException {
         Client loop = (out, options) -> {
             sent.add(out);
-            return answer(302, "/rooms", out, Integer.toString(sent.size()));
+            return response(302, "/rooms", out, Integer.toString(sent.size()));
         };
 
         assertThat(propagation.enrich(loop).execute(request, FOLLOW).status()).isEqualTo(302);
@@ -162,20 +162,20 @@ class FeignPropagationTest {
     }
 
     /** The first response has this status; later ones are 200. */
-    private Client answers(int first, @Nullable String location) {
+    private Client respondingWith(int first, @Nullable String location) {
         return (out, options) -> {
             sent.add(out);
             String header = header(out);
             String branch = header == null
                     ? "1"
                     : TransactionHeader.parse(header).branch().value();
-            return sent.size() == 1 ? answer(first, location, out, branch) : answer(200, null, out, branch);
+            return sent.size() == 1 ? response(first, location, out, branch) : response(200, null, out, branch);
         };
     }
 
-    private Response answer(int status, @Nullable String location, Request request, String branch) {
+    private Response response(int status, @Nullable String location, Request request, String branch) {
         Map<String, Collection<String>> headers = new HashMap<>();
-        headers.put(BranchesHeader.NAME, List.of(Begun.votes(branch)));
+        headers.put(BranchesHeader.NAME, List.of(BoundTransaction.votes(branch)));
         if (location != null) {
             headers.put("location", List.of(location));
         }

@@ -15,41 +15,41 @@ import org.mockito.Mockito;
 
 class HttpComponentsPropagationTest {
 
-    private final Begun begun = new Begun();
-    private final HttpComponentsPropagation propagation = new HttpComponentsPropagation(begun.calls);
-    private final HttpPost request = new HttpPost(Begun.HOTEL);
+    private final BoundTransaction boundTransaction = new BoundTransaction();
+    private final HttpComponentsPropagation propagation = new HttpComponentsPropagation(boundTransaction.calls);
+    private final HttpPost request = new HttpPost(BoundTransaction.HOTEL);
     private final ExecChain.Scope scope = Mockito.mock();
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void callSendsItsBranchAndRecordsTheVote() throws Exception {
         propagation.execute(request, scope, (out, chain) -> {
-            assertThat(begun.isHeaderOf(
+            assertThat(boundTransaction.isHeaderOf(
                             "1",
                             true,
                             out.getFirstHeader(TransactionHeader.NAME).getValue()))
                     .isTrue();
             BasicClassicHttpResponse response = new BasicClassicHttpResponse(200);
-            response.setHeader(BranchesHeader.NAME, Begun.votes("1"));
+            response.setHeader(BranchesHeader.NAME, BoundTransaction.votes("1"));
             return response;
         });
 
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void callOpenedByAnOuterAdapterIsUnchanged() throws Exception {
-        String header = begun.calls.open(Begun.HOTEL, null).orElseThrow().header();
+        String header = boundTransaction.calls.open(BoundTransaction.HOTEL, null).orElseThrow().header();
         request.setHeader(TransactionHeader.NAME, header);
 
         propagation.execute(request, scope, (out, chain) -> new BasicClassicHttpResponse(200));
 
         assertThat(request.getFirstHeader(TransactionHeader.NAME).getValue()).isEqualTo(header);
-        assertThat(begun.abortCause()).isEqualTo("none");
+        assertThat(boundTransaction.abortCause()).isEqualTo("none");
     }
 
     @Test
@@ -59,6 +59,6 @@ class HttpComponentsPropagationTest {
                 }))
                 .hasMessage("reset");
 
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 }

@@ -26,15 +26,15 @@ import reactor.core.publisher.Mono;
 
 class NonRedirectingConnectorTest {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
     private static final String HEADER = new TransactionHeader(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), Duration.ofSeconds(1), new BranchId("1"))
             .format();
 
-    private final MockClientHttpRequest followed = new MockClientHttpRequest(HttpMethod.GET, Begun.HOTEL);
-    private final MockClientHttpRequest steady = new MockClientHttpRequest(HttpMethod.GET, Begun.HOTEL);
+    private final MockClientHttpRequest followed = new MockClientHttpRequest(HttpMethod.GET, BoundTransaction.HOTEL);
+    private final MockClientHttpRequest nonRedirecting = new MockClientHttpRequest(HttpMethod.GET, BoundTransaction.HOTEL);
     private final ClientHttpConnector following = (method, uri, callback) -> sends(followed, callback);
-    private final NonRedirectingConnector.Answering answering = new NonRedirectingConnector.Answering();
+    private final NonRedirectingConnector.CallMarker callMarker = new NonRedirectingConnector.CallMarker();
 
     @Test
     void usesOnlyTheApplicationsConnectorOutsideACall() {
@@ -45,7 +45,7 @@ class NonRedirectingConnectorTest {
                 },
                 true);
 
-        connect(connector, HEADER).block(SOON);
+        connect(connector, HEADER).block(WAIT_LIMIT);
 
         assertThat(followed.isCommitted()).isTrue();
         assertThat(followed.getHeaders().getFirst(TransactionHeader.NAME)).isEqualTo(HEADER);
@@ -54,49 +54,49 @@ class NonRedirectingConnectorTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void callUsesTheNonRedirectingConnectorAndReportsRedirects(boolean follows) {
-        connect(new NonRedirectingConnector(following, () -> known(steady), follows), HEADER)
-                .contextWrite(context -> context.put(NonRedirectingConnector.Answering.class, answering))
-                .block(SOON);
+        connect(new NonRedirectingConnector(following, () -> known(nonRedirecting), follows), HEADER)
+                .contextWrite(context -> context.put(NonRedirectingConnector.CallMarker.class, callMarker))
+                .block(WAIT_LIMIT);
 
         assertThat(followed.isCommitted()).isFalse();
-        assertThat(TransactionHeader.parse(String.valueOf(steady.getHeaders().getFirst(TransactionHeader.NAME))))
+        assertThat(TransactionHeader.parse(String.valueOf(nonRedirecting.getHeaders().getFirst(TransactionHeader.NAME))))
                 .isEqualTo(TransactionHeader.parse(HEADER).withRedirectsReported());
-        assertThat(answering.isRedirectOurs()).isEqualTo(follows);
+        assertThat(callMarker.isRedirectLeftToFilter()).isEqualTo(follows);
     }
 
     @Test
     void connectorThatMayStillRedirectDoesNotClaimToReport() {
-        ClientHttpConnector unknown = (method, uri, callback) -> sends(steady, callback);
+        ClientHttpConnector unknown = (method, uri, callback) -> sends(nonRedirecting, callback);
 
         connect(new NonRedirectingConnector(following, () -> unknown, true), HEADER)
-                .contextWrite(context -> context.put(NonRedirectingConnector.Answering.class, answering))
-                .block(SOON);
+                .contextWrite(context -> context.put(NonRedirectingConnector.CallMarker.class, callMarker))
+                .block(WAIT_LIMIT);
 
-        assertThat(steady.getHeaders().getFirst(TransactionHeader.NAME)).isEqualTo(HEADER);
-        assertThat(answering.isRedirectOurs()).isFalse();
+        assertThat(nonRedirecting.getHeaders().getFirst(TransactionHeader.NAME)).isEqualTo(HEADER);
+        assertThat(callMarker.isRedirectLeftToFilter()).isFalse();
     }
 
     @Test
     void aRequestWithoutTheHeaderStaysWithoutIt() {
-        connect(new NonRedirectingConnector(following, () -> known(steady), true), null)
-                .contextWrite(context -> context.put(NonRedirectingConnector.Answering.class, answering))
-                .block(SOON);
+        connect(new NonRedirectingConnector(following, () -> known(nonRedirecting), true), null)
+                .contextWrite(context -> context.put(NonRedirectingConnector.CallMarker.class, callMarker))
+                .block(WAIT_LIMIT);
 
-        assertThat(steady.isCommitted()).isTrue();
-        assertThat(steady.getHeaders().headerNames()).doesNotContain(TransactionHeader.NAME);
+        assertThat(nonRedirecting.isCommitted()).isTrue();
+        assertThat(nonRedirecting.getHeaders().headerNames()).doesNotContain(TransactionHeader.NAME);
     }
 
     /** Leaves redirects to the starter, as a connector that is known to honor its setting does. */
-    static void leaveRedirectsToUs(NonRedirectingConnector.Answering answering) {
-        MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.GET, Begun.HOTEL);
+    static void leaveRedirectsToUs(NonRedirectingConnector.CallMarker callMarker) {
+        MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.GET, BoundTransaction.HOTEL);
         new NonRedirectingConnector((method, uri, callback) -> Mono.empty(), () -> known(request), true)
-                .connect(HttpMethod.GET, Begun.HOTEL, ClientHttpRequest::setComplete)
-                .contextWrite(context -> context.put(NonRedirectingConnector.Answering.class, answering))
-                .block(SOON);
+                .connect(HttpMethod.GET, BoundTransaction.HOTEL, ClientHttpRequest::setComplete)
+                .contextWrite(context -> context.put(NonRedirectingConnector.CallMarker.class, callMarker))
+                .block(WAIT_LIMIT);
     }
 
     private static Mono<ClientHttpResponse> connect(NonRedirectingConnector connector, @Nullable String header) {
-        return connector.connect(HttpMethod.GET, Begun.HOTEL, request -> {
+        return connector.connect(HttpMethod.GET, BoundTransaction.HOTEL, request -> {
             if (header != null) {
                 request.getHeaders().set(TransactionHeader.NAME, header);
             }

@@ -38,30 +38,30 @@ class NonRedirectingRequestFactoryTest {
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), Duration.ofSeconds(1), new BranchId("1"))
             .format();
 
-    private final Begun begun = new Begun();
+    private final BoundTransaction boundTransaction = new BoundTransaction();
     private final MockClientHttpRequest followed = new MockClientHttpRequest();
-    private final Streaming steady = new Streaming();
+    private final Streaming nonRedirecting = new Streaming();
     private final ClientHttpRequestFactory following = (uri, method) -> followed;
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void usesOnlyTheApplicationsFactoryOutsideATransaction() throws IOException {
-        begun.close();
+        boundTransaction.close();
         NonRedirectingRequestFactory factory =
                 new NonRedirectingRequestFactory(following, NonRedirectingRequestFactoryTest::notMade, true);
 
-        assertThat(factory.createRequest(Begun.HOTEL, HttpMethod.GET)).isSameAs(followed);
+        assertThat(factory.createRequest(BoundTransaction.HOTEL, HttpMethod.GET)).isSameAs(followed);
     }
 
     @Test
     void unenlistedRequestUsesTheApplicationsFactory() throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(
                         following, NonRedirectingRequestFactoryTest::notMade, true)
-                .createRequest(Begun.HOTEL, HttpMethod.GET);
+                .createRequest(BoundTransaction.HOTEL, HttpMethod.GET);
         request.getHeaders().set("Accept", "text/plain");
         followed.setResponse(new MockClientHttpResponse(new byte[0], 200));
         request.getAttributes().put("kept", true);
@@ -80,40 +80,40 @@ class NonRedirectingRequestFactoryTest {
     @ValueSource(booleans = {true, false})
     void callUsesTheNonRedirectingFactoryAndReportsRedirects(boolean follows) throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(following, this::known, follows)
-                .createRequest(Begun.HOTEL, HttpMethod.POST);
+                .createRequest(BoundTransaction.HOTEL, HttpMethod.POST);
         request.getHeaders().set(TransactionHeader.NAME, HEADER);
         request.getBody().write("two beds".getBytes(StandardCharsets.UTF_8));
 
         ClientHttpResponse response = request.execute();
 
         assertThat(followed.isExecuted()).isFalse();
-        assertThat(TransactionHeader.parse(String.valueOf(steady.getHeaders().getFirst(TransactionHeader.NAME))))
+        assertThat(TransactionHeader.parse(String.valueOf(nonRedirecting.getHeaders().getFirst(TransactionHeader.NAME))))
                 .isEqualTo(TransactionHeader.parse(HEADER).withRedirectsReported());
-        assertThat(steady.text()).isEqualTo("two beds");
-        assertThat(response).isInstanceOfSatisfying(DeferredResponse.class, still -> assertThat(still.follows())
+        assertThat(nonRedirecting.text()).isEqualTo("two beds");
+        assertThat(response).isInstanceOfSatisfying(DeferredResponse.class, still -> assertThat(still.followRedirects())
                 .isEqualTo(follows));
     }
 
     @Test
     void aRequestWithoutABodyStaysWithoutOne() throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(following, this::known, true)
-                .createRequest(Begun.HOTEL, HttpMethod.GET);
+                .createRequest(BoundTransaction.HOTEL, HttpMethod.GET);
         request.getHeaders().set(TransactionHeader.NAME, HEADER);
 
         request.execute();
 
-        assertThat(steady.body).isNull();
+        assertThat(nonRedirecting.body).isNull();
     }
 
     @Test
     void factoryThatMayStillRedirectDoesNotClaimToReport() throws IOException {
-        ClientHttpRequest request = new NonRedirectingRequestFactory(following, () -> (uri, method) -> steady, true)
-                .createRequest(Begun.HOTEL, HttpMethod.GET);
+        ClientHttpRequest request = new NonRedirectingRequestFactory(following, () -> (uri, method) -> nonRedirecting, true)
+                .createRequest(BoundTransaction.HOTEL, HttpMethod.GET);
         request.getHeaders().set(TransactionHeader.NAME, HEADER);
 
         ClientHttpResponse response = request.execute();
 
-        assertThat(steady.getHeaders().getFirst(TransactionHeader.NAME)).isEqualTo(HEADER);
+        assertThat(nonRedirecting.getHeaders().getFirst(TransactionHeader.NAME)).isEqualTo(HEADER);
         assertThat(response).isNotInstanceOf(DeferredResponse.class);
     }
 
@@ -121,10 +121,10 @@ class NonRedirectingRequestFactoryTest {
     void recognizesBootsSimpleFactoryButNotThePlainOne() {
         class Nested extends SimpleClientHttpRequestFactory {}
 
-        assertThat(new NonRedirectingRequestFactory(following, Nested::new, true).isKnownToStay())
+        assertThat(new NonRedirectingRequestFactory(following, Nested::new, true).canDisableRedirects())
                 .isTrue();
         assertThat(new NonRedirectingRequestFactory(following, SimpleClientHttpRequestFactory::new, true)
-                        .isKnownToStay())
+                        .canDisableRedirects())
                 .isFalse();
     }
 
@@ -149,7 +149,7 @@ class NonRedirectingRequestFactoryTest {
         JdkClientHttpRequestFactory factory = Mockito.mock();
         try {
             Mockito.when(factory.createRequest(ArgumentMatchers.any(URI.class), ArgumentMatchers.any(HttpMethod.class)))
-                    .thenReturn(steady);
+                    .thenReturn(nonRedirecting);
         } catch (IOException e) {
             throw new AssertionError(e);
         }

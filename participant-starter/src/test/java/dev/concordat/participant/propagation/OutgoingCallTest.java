@@ -3,8 +3,8 @@ package dev.concordat.participant.propagation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.branch.Conclusion;
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import java.net.URI;
@@ -18,44 +18,44 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how the response to a call affects the transaction, independently of the HTTP client. */
 class OutgoingCallTest {
 
-    private final Begun begun = new Begun();
-    private final OutgoingCall call = begun.calls.open(Begun.HOTEL, null).orElseThrow();
+    private final BoundTransaction boundTransaction = new BoundTransaction();
+    private final OutgoingCall call = boundTransaction.calls.open(BoundTransaction.HOTEL, null).orElseThrow();
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void headerNamesTransactionBranchAndRedirectReporting() {
-        assertThat(begun.isHeaderOf("1", false, call.header())).isTrue();
-        assertThat(begun.isHeaderOf("1", true, call.headerReportingRedirects())).isTrue();
+        assertThat(boundTransaction.isHeaderOf("1", false, call.header())).isTrue();
+        assertThat(boundTransaction.isHeaderOf("1", true, call.headerReportingRedirects())).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 302, 399})
     void branchesOfASuccessfulResponseAreCommitted(int status) {
-        call.answered(status, List.of(Begun.votes("1")));
+        call.recordVotes(status, List.of(BoundTransaction.votes("1")));
 
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {400, 500})
     void theBranchesOfAnErrorAreLeftOut(int status) {
-        call.answered(status, List.of(Begun.votes("1")));
+        call.recordVotes(status, List.of(BoundTransaction.votes("1")));
 
-        assertThat(begun.registry.conclusion())
-                .isInstanceOfSatisfying(Conclusion.Nothing.class, nothing -> assertThat(nothing.leftOut())
+        assertThat(boundTransaction.registry.completionIntent())
+                .isInstanceOfSatisfying(CompletionIntent.NothingToCommit.class, nothingToCommit -> assertThat(nothingToCommit.leftOut())
                         .extracting(BranchRequest::branch)
                         .containsExactly("1"));
     }
 
     @Test
     void multipleHeaderFieldsFormOneListAndEmptyOnesAreIgnored() {
-        call.answered(200, List.of(" ", Begun.votes("1"), "", Begun.votes("1.1")));
+        call.recordVotes(200, List.of(" ", BoundTransaction.votes("1"), "", BoundTransaction.votes("1.1")));
 
-        assertThat(begun.committed()).containsExactly("1", "1.1");
+        assertThat(boundTransaction.committed()).containsExactly("1", "1.1");
     }
 
     @ParameterizedTest
@@ -68,114 +68,114 @@ class OutgoingCallTest {
         "500, lost-call"
     })
     void responseOfANonParticipantCannotBeCommitted(int status, String reason) {
-        call.answered(status, null);
+        call.recordVotes(status, null);
 
-        assertThat(begun.abortCause()).isEqualTo(reason);
+        assertThat(boundTransaction.abortCause()).isEqualTo(reason);
     }
 
     @Test
     void successWithoutBranchesEndsTheCallAsPossiblyPrepared() {
-        begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
+        boundTransaction.calls.recordParticipant(BoundTransaction.HOTEL, new ParticipantName("hotel"));
 
-        call.answered(200, List.of());
+        call.recordVotes(200, List.of());
 
-        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(boundTransaction.registry.branchesToAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
     void unreadableResponseForcesAnAbortAsPossiblyPrepared() {
-        begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
+        boundTransaction.calls.recordParticipant(BoundTransaction.HOTEL, new ParticipantName("hotel"));
 
-        call.answered(200, List.of("!"));
+        call.recordVotes(200, List.of("!"));
 
-        assertThat(begun.registry.rollbackOnly().map(AbortCause::reason)).contains("malformed-answer");
-        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(boundTransaction.registry.rollbackOnly().map(AbortCause::reason)).contains("malformed-answer");
+        assertThat(boundTransaction.registry.branchesToAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
     void branchesOfAnotherCallCannotBeCommitted() {
-        call.answered(200, List.of(Begun.votes("2")));
+        call.recordVotes(200, List.of(BoundTransaction.votes("2")));
 
-        assertThat(begun.abortCause()).isEqualTo("malformed-answer");
+        assertThat(boundTransaction.abortCause()).isEqualTo("malformed-answer");
     }
 
     @Test
     void lostCallForcesAnAbortThatListsTheLastKnownParticipant() {
-        begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
+        boundTransaction.calls.recordParticipant(BoundTransaction.HOTEL, new ParticipantName("hotel"));
 
-        call.lost("ConnectException");
+        call.onNoResponse("ConnectException");
 
-        assertThat(begun.registry.rollbackOnly())
+        assertThat(boundTransaction.registry.rollbackOnly())
                 .contains(new AbortCause("lost-call", "no response from http://localhost/rooms: ConnectException"));
-        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(boundTransaction.registry.branchesToAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
     void eventsAfterTheEndOfACallAreIgnored() {
-        call.answered(200, List.of(Begun.votes("1")));
-        call.lost("cancelled");
-        call.answered(200, null);
+        call.recordVotes(200, List.of(BoundTransaction.votes("1")));
+        call.onNoResponse("cancelled");
+        call.recordVotes(200, null);
 
-        assertThat(begun.abortCause()).isEqualTo("none");
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.abortCause()).isEqualTo("none");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void responseAfterTheCallWasAbandonedIsIgnored() {
-        call.lost("nobody waited for it");
-        call.answered(200, List.of(Begun.votes("1")));
+        call.onNoResponse("nobody waited for it");
+        call.recordVotes(200, List.of(BoundTransaction.votes("1")));
 
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 
     @ParameterizedTest
     @CsvSource({"1, hotel", "1.orders, hotel", "1.1, ", "1.1.orders, "})
     void participantAtAUrlIsLearnedFromTheCallsOwnBranch(String branch, String known) {
-        call.answered(200, List.of(Begun.votes(branch)));
+        call.recordVotes(200, List.of(BoundTransaction.votes(branch)));
 
-        assertThat(begun.calls.seenAt(Begun.HOTEL)).isEqualTo(known == null ? null : new ParticipantName(known));
+        assertThat(boundTransaction.calls.participantAt(BoundTransaction.HOTEL)).isEqualTo(known == null ? null : new ParticipantName(known));
     }
 
     @Test
     void participantAtAUrlIsNotLearnedFromASimilarBranchName() {
-        call.answered(
+        call.recordVotes(
                 200,
                 List.of("\"1x\";participant=\"other\";instance=\"other-0\","
                         + " \"17.orders\";participant=\"other\";instance=\"other-0\""));
 
-        assertThat(begun.calls.seenAt(Begun.HOTEL)).isNull();
+        assertThat(boundTransaction.calls.participantAt(BoundTransaction.HOTEL)).isNull();
     }
 
     @Test
     void urlIsShownWithoutUserAndQueryWhichMayHoldSecrets() {
-        assertThat(Target.of(URI.create("http://user:secret@hotel:0/rooms?token=secret")))
+        assertThat(CallTarget.of(URI.create("http://user:secret@hotel:0/rooms?token=secret")))
                 .hasToString("http://hotel:0/rooms");
-        assertThat(Target.of(URI.create("http://user:secret@my_hotel?token=secret")))
+        assertThat(CallTarget.of(URI.create("http://user:secret@my_hotel?token=secret")))
                 .hasToString("http://my_hotel");
     }
 
     @Test
     void badGatewayNamesTheHeaderSizeLimit() {
-        call.answered(502, null);
+        call.recordVotes(502, null);
 
-        assertThat(begun.registry.rollbackOnly().orElseThrow().detail()).contains("4 KiB", "proxy_buffer_size");
-        assertThat(begun.scope.hint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
+        assertThat(boundTransaction.registry.rollbackOnly().orElseThrow().detail()).contains("4 KiB", "proxy_buffer_size");
+        assertThat(boundTransaction.scope.hint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
     }
 
     /** An RFC 9651 library sends no field for an empty list, so such a participant sends this item instead. */
     @ParameterizedTest
     @ValueSource(ints = {200, 409})
     void readOnlyItemIsEquivalentToAnEmptyList(int status) {
-        call.answered(status, List.of("\"1\";participant=\"hotel\";vote=read-only"));
+        call.recordVotes(status, List.of("\"1\";participant=\"hotel\";vote=read-only"));
 
-        assertThat(begun.registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+        assertThat(boundTransaction.registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
     }
 
     @Test
     void missingHeaderIsExplainedWithTheCostOfExcludingTheHost() {
-        call.answered(200, null);
+        call.recordVotes(200, null);
 
-        assertThat(begun.registry.rollbackOnly().orElseThrow().detail())
+        assertThat(boundTransaction.registry.rollbackOnly().orElseThrow().detail())
                 .contains("read-only item", "gives up atomicity");
     }
 }

@@ -30,17 +30,17 @@ class OutgoingCallsTest {
         AtomicLong now = new AtomicLong();
         OutgoingCalls remembering = new OutgoingCalls(new PropagationHosts(List.of("*"), List.of()), now::get);
         URI first = URI.create("http://h0/rooms");
-        remembering.remember(first, new ParticipantName("hotel"));
-        assertThat(remembering.seenAt(first)).isEqualTo(new ParticipantName("hotel"));
+        remembering.recordParticipant(first, new ParticipantName("hotel"));
+        assertThat(remembering.participantAt(first)).isEqualTo(new ParticipantName("hotel"));
 
         now.addAndGet(Duration.ofDays(1).toNanos());
-        assertThat(remembering.seenAt(first)).isNull();
+        assertThat(remembering.participantAt(first)).isNull();
 
         for (int i = 0; i <= 1_000; i++) {
-            remembering.remember(URI.create("http://h" + i + "/rooms"), new ParticipantName("hotel"));
+            remembering.recordParticipant(URI.create("http://h" + i + "/rooms"), new ParticipantName("hotel"));
         }
-        assertThat(remembering.seenAt(first)).isNull();
-        assertThat(remembering.seenAt(URI.create("http://h1000/rooms"))).isNotNull();
+        assertThat(remembering.participantAt(first)).isNull();
+        assertThat(remembering.participantAt(URI.create("http://h1000/rooms"))).isNotNull();
     }
 
     @Test

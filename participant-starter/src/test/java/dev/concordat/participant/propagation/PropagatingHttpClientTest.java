@@ -32,14 +32,14 @@ class PropagatingHttpClientTest {
 
     private static final HttpResponse.BodyHandler<InputStream> STREAM = HttpResponse.BodyHandlers.ofInputStream();
 
-    private final Begun begun = new Begun();
+    private final BoundTransaction boundTransaction = new BoundTransaction();
     private final HttpClient delegate = Mockito.mock();
-    private final HttpClient client = new PropagatingHttpClient(delegate, begun.calls);
-    private final HttpRequest request = HttpRequest.newBuilder(Begun.HOTEL)
+    private final HttpClient client = new PropagatingHttpClient(delegate, boundTransaction.calls);
+    private final HttpRequest request = HttpRequest.newBuilder(BoundTransaction.HOTEL)
             .header("Accept", "text/plain")
             .header("concordat-transaction", "\"copied\"")
             .build();
-    private final CompletableFuture<HttpResponse<InputStream>> coming = new CompletableFuture<>();
+    private final CompletableFuture<HttpResponse<InputStream>> pending = new CompletableFuture<>();
 
     @BeforeEach
     void set() {
@@ -48,37 +48,37 @@ class PropagatingHttpClientTest {
                         ArgumentMatchers.any(),
                         ArgumentMatchers.<HttpResponse.BodyHandler<InputStream>>any(),
                         ArgumentMatchers.any()))
-                .thenReturn(coming);
+                .thenReturn(pending);
     }
 
     @AfterEach
     void end() {
-        begun.close();
+        boundTransaction.close();
     }
 
     @Test
     void callReplacesACopiedHeaderAndRecordsTheVote() throws Exception {
-        sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
+        sends(response(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
         client.send(request, STREAM);
 
         HttpHeaders headers = sent().headers();
         assertThat(headers.allValues(TransactionHeader.NAME)).hasSize(1);
-        assertThat(begun.isHeaderOf(
+        assertThat(boundTransaction.isHeaderOf(
                         "1", true, headers.firstValue(TransactionHeader.NAME).orElseThrow()))
                 .isTrue();
         assertThat(headers.firstValue("Accept")).contains("text/plain");
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void clientThatFollowsRedirectsDoesNotClaimToReportThem() throws Exception {
         Mockito.when(delegate.followRedirects()).thenReturn(HttpClient.Redirect.NORMAL);
-        sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
+        sends(response(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
         client.send(request, STREAM);
 
-        assertThat(begun.isHeaderOf(
+        assertThat(boundTransaction.isHeaderOf(
                         "1",
                         false,
                         sent().headers().firstValue(TransactionHeader.NAME).orElseThrow()))
@@ -92,55 +92,55 @@ class PropagatingHttpClientTest {
                 .thenThrow(new IOException("reset"));
 
         assertThatThrownBy(() -> client.send(request, STREAM)).hasMessage("reset");
-        assertThat(begun.abortCause()).isEqualTo("lost-call");
+        assertThat(boundTransaction.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
     void votesHeaderIsCaseInsensitive() {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
-        coming.complete(answer("concordat-branches", new ByteArrayInputStream(new byte[0])));
+        pending.complete(response("concordat-branches", new ByteArrayInputStream(new byte[0])));
 
-        assertThat(begun.committed()).containsExactly("1");
+        assertThat(boundTransaction.committed()).containsExactly("1");
     }
 
     @Test
     void exchangeOutsideATransactionIsUnchanged() {
-        begun.close();
+        boundTransaction.close();
 
-        assertThat(client.sendAsync(request, STREAM)).isSameAs(coming);
-        coming.complete(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
+        assertThat(client.sendAsync(request, STREAM)).isSameAs(pending);
+        pending.complete(response(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
-        assertThat(begun.registry.isEmpty()).isTrue();
+        assertThat(boundTransaction.registry.isEmpty()).isTrue();
     }
 
     @Test
     void anExchangeThatFailedCannotBeCommitted() {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
-        coming.completeExceptionally(new IOException("reset"));
+        pending.completeExceptionally(new IOException("reset"));
 
-        assertThat(begun.registry.rollbackOnly())
-                .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("IOException"));
+        assertThat(boundTransaction.registry.rollbackOnly())
+                .hasValueSatisfying(abortCause -> assertThat(abortCause.detail()).endsWith("IOException"));
     }
 
     @Test
     void exchangeWithoutAResponseCannotBeCommitted() {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
-        coming.complete(null);
+        pending.complete(null);
 
-        assertThat(begun.registry.rollbackOnly())
-                .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("no response"));
+        assertThat(boundTransaction.registry.rollbackOnly())
+                .hasValueSatisfying(abortCause -> assertThat(abortCause.detail()).endsWith("no response"));
     }
 
     @Test
     void failureToCloseTheBodyIsAddedToTheOriginalFailure() throws Exception {
-        sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0]) {
+        sends(response(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0]) {
             @Override
             public void close() throws IOException {
                 throw new IOException("not closed");
             }
         }));
         Mockito.when(delegate.followRedirects()).thenAnswer(call -> {
-            begun.registry.seal();
+            boundTransaction.registry.seal();
             return HttpClient.Redirect.NEVER;
         });
 
@@ -183,12 +183,12 @@ class PropagatingHttpClientTest {
         return request.getValue();
     }
 
-    private static HttpResponse<InputStream> answer(String field, InputStream body) {
+    private static HttpResponse<InputStream> response(String field, InputStream body) {
         HttpResponse<InputStream> response = Mockito.mock();
         Mockito.when(response.statusCode()).thenReturn(200);
         Mockito.when(response.body()).thenReturn(body);
         Mockito.when(response.headers())
-                .thenReturn(HttpHeaders.of(Map.of(field, List.of(Begun.votes("1"))), (name, value) -> true));
+                .thenReturn(HttpHeaders.of(Map.of(field, List.of(BoundTransaction.votes("1"))), (name, value) -> true));
         return response;
     }
 }

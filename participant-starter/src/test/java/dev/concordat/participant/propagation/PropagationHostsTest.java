@@ -2,7 +2,7 @@ package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,7 @@ class PropagationHostsTest {
 
     @Test
     void hostOfAnInvalidUriIsRecognized() {
-        assertThat(hosts.contains(Target.parse("http://a.bank.test/a b?filter={x|y}")))
+        assertThat(hosts.contains(CallTarget.parse("http://a.bank.test/a b?filter={x|y}")))
                 .isTrue();
     }
 

@@ -4,17 +4,17 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
-/** Routes to one database per tenant. {@link #isOnTheFly} simulates a target that is created at run time. */
+/** Routes to one database per tenant. {@link #selectDynamic} simulates a target that is created at run time. */
 public final class Tenants extends AbstractRoutingDataSource {
 
     private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable DataSource> ON_THE_FLY = new ThreadLocal<>();
 
-    public void is(@Nullable String name) {
+    public void select(@Nullable String name) {
         TENANT.set(name);
     }
 
-    public void isOnTheFly(@Nullable DataSource dataSource) {
+    public void selectDynamic(@Nullable DataSource dataSource) {
         ON_THE_FLY.set(dataSource);
     }
 
@@ -25,7 +25,7 @@ public final class Tenants extends AbstractRoutingDataSource {
 
     @Override
     protected DataSource determineTargetDataSource() {
-        DataSource made = ON_THE_FLY.get();
-        return made == null ? super.determineTargetDataSource() : made;
+        DataSource created = ON_THE_FLY.get();
+        return created == null ? super.determineTargetDataSource() : created;
     }
 }

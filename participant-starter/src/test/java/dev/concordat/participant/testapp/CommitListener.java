@@ -11,7 +11,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 @Component
 public class CommitListener {
 
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
     private volatile CountDownLatch opened = new CountDownLatch(0);
 
     @TransactionalEventListener(phase = TransactionPhase.AFTER_COMMIT)
@@ -21,7 +21,7 @@ public class CommitListener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        heard.add(event.text());
+        received.add(event.text());
     }
 
     /** Blocks the listener from now on until the latch opens. */
@@ -29,7 +29,7 @@ public class CommitListener {
         opened = latch;
     }
 
-    public List<String> heard() {
-        return heard;
+    public List<String> received() {
+        return received;
     }
 }

@@ -152,7 +152,7 @@ public final class RunningNotes implements AutoCloseable {
     public void clear() {
         prepared().forEach(gid -> execute("rollback prepared '" + gid + "'"));
         execute("truncate note, strict_note, concordat_fence");
-        bean(CommitListener.class).heard().clear();
+        bean(CommitListener.class).received().clear();
     }
 
     @Override

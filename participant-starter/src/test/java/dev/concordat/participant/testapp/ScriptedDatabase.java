@@ -32,7 +32,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
     /** The backend process id of every session. */
     public static final int PROCESS = 7;
 
-    private static final List<String> TOLD = List.of(
+    private static final List<String> RECORDED_METHODS = List.of(
             "abort",
             "close",
             "releaseSavepoint",
@@ -42,13 +42,13 @@ public final class ScriptedDatabase extends AbstractDataSource {
             "setSavepoint",
             "setSchema");
 
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
 
     private final List<String> sent = new CopyOnWriteArrayList<>();
     private final List<Script> scripts = new CopyOnWriteArrayList<>();
     private final String login;
-    private volatile @Nullable String endless;
-    private final List<String> told = new CopyOnWriteArrayList<>();
+    private volatile @Nullable String blockingSql;
+    private final List<String> calls = new CopyOnWriteArrayList<>();
     private volatile int session;
     private final AtomicInteger opened = new AtomicInteger();
     private volatile int process = PROCESS;
@@ -76,14 +76,14 @@ public final class ScriptedDatabase extends AbstractDataSource {
     }
 
     /** Makes statements that contain this text block until they are cancelled. */
-    public ScriptedDatabase waitsInVain(String piece) {
-        endless = piece;
+    public ScriptedDatabase blockOn(String fragment) {
+        blockingSql = fragment;
         return this;
     }
 
     /** Returns the calls on connections other than statements, as method names with their first arguments. */
-    public List<String> told() {
-        return told;
+    public List<String> calls() {
+        return calls;
     }
 
     /** Returns the number of the connection that sent the last statement, counted from one. */
@@ -100,46 +100,46 @@ public final class ScriptedDatabase extends AbstractDataSource {
      * Returns these rows for matching queries, and their count for matching updates. Column names are separated by
      * commas.
      */
-    public ScriptedDatabase answers(String piece, String columns, Object[]... rows) {
-        scripts.add(0, new Script(piece, List.of(columns.split(",")), List.of(rows), null, false));
+    public ScriptedDatabase returnRows(String fragment, String columns, Object[]... rows) {
+        scripts.add(0, new Script(fragment, List.of(columns.split(",")), List.of(rows), null, false));
         return this;
     }
 
     /** Returns one value for matching queries. */
-    public ScriptedDatabase says(String piece, @Nullable Object value) {
-        return answers(piece, "value", new Object[] {value});
+    public ScriptedDatabase returnValue(String fragment, @Nullable Object value) {
+        return returnRows(fragment, "value", new Object[] {value});
     }
 
-    /** Simulates a pooler, which gives the driver its own process id. Call it before {@link #leadsTo}. */
-    public ScriptedDatabase isPooled() {
+    /** Simulates a pooler, which gives the driver its own process id. Call it before {@link #withIdentity}. */
+    public ScriptedDatabase behindPooler() {
         process = PROCESS + 1;
         return this;
     }
 
-    /** Sets the server's start time, which distinguishes copies. Call it before {@link #leadsTo}. */
+    /** Sets the server's start time, which distinguishes copies. Call it before {@link #withIdentity}. */
     public ScriptedDatabase startedAt(long micros) {
         started = micros;
         return this;
     }
 
     /** Scripts the connection metadata: the database with this oid on a single server, and the connection's role. */
-    public ScriptedDatabase leadsTo(long database, String role, boolean standby) {
-        return answers(
+    public ScriptedDatabase withIdentity(long database, String role, boolean standby) {
+        return returnRows(
                 "pg_database d",
                 "server,oid,name,session_user_name,role_name,superuser,lock_timeout,standby,backend,started",
                 new Object[] {"server", database, "db" + database, role, role, false, "0", standby, process, started});
     }
 
     /** Scripts the startup check: this many slots, one of them taken, and an existing fence table. */
-    public ScriptedDatabase hasSlots(int slots) {
-        return answers("max_prepared_transactions", "slots,prepared,fence,writable,oldest", new Object[] {
+    public ScriptedDatabase withSlots(int slots) {
+        return returnRows("max_prepared_transactions", "slots,prepared,fence,writable,oldest", new Object[] {
             slots, new String[] {"somebody's"}, true, true, 7L
         });
     }
 
     /** Makes matching statements fail with this SQLSTATE every time. */
-    public ScriptedDatabase fails(String piece, String state) {
-        scripts.add(0, new Script(piece, List.of(), List.of(), state, false));
+    public ScriptedDatabase failOn(String fragment, String state) {
+        scripts.add(0, new Script(fragment, List.of(), List.of(), state, false));
         return this;
     }
 
@@ -150,7 +150,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
         return this;
     }
 
-    private Script play(String sql) throws SQLException {
+    private Script runScript(String sql) throws SQLException {
         sent.add(sql);
         Script script = scripts.stream()
                 .filter(known -> sql.contains(known.piece()))
@@ -166,8 +166,8 @@ public final class ScriptedDatabase extends AbstractDataSource {
     }
 
     /** Makes statements that contain this text end their transaction. */
-    public ScriptedDatabase endsTransactionBy(String piece) {
-        ending = piece;
+    public ScriptedDatabase endTransactionOn(String fragment) {
+        ending = fragment;
         return this;
     }
 
@@ -188,7 +188,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
                 proxy(DatabaseMetaData.class, (self, method, arguments) -> switch (method.getName()) {
                     case "getUserName" -> login;
                     case "getDatabaseProductName" -> "PostgreSQL";
-                    default -> nothing(self, method, arguments);
+                    default -> defaultValue(self, method, arguments);
                 });
         private final int number;
         private boolean autoCommit = true;
@@ -207,8 +207,8 @@ public final class ScriptedDatabase extends AbstractDataSource {
         @Override
         public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments) throws SQLException {
             Object first = arguments == null ? null : arguments[0];
-            if (TOLD.contains(method.getName())) {
-                told.add(method.getName() + (first instanceof String || first instanceof Boolean ? " " + first : ""));
+            if (RECORDED_METHODS.contains(method.getName())) {
+                calls.add(method.getName() + (first instanceof String || first instanceof Boolean ? " " + first : ""));
             }
             return switch (method.getName()) {
                 case "createStatement" -> statement(null);
@@ -237,7 +237,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
                     state = arguments == null ? TransactionState.IDLE : TransactionState.OPEN;
                     yield null;
                 }
-                default -> nothing(self, method, arguments);
+                default -> defaultValue(self, method, arguments);
             };
         }
 
@@ -248,12 +248,12 @@ public final class ScriptedDatabase extends AbstractDataSource {
                     cancelled.countDown();
                 }
                 if (!method.getName().startsWith("execute")) {
-                    return nothing(self, method, arguments);
+                    return defaultValue(self, method, arguments);
                 }
                 String sql = prepared == null && arguments != null ? (String) arguments[0] : String.valueOf(prepared);
-                if (endless != null && sql.contains(endless)) {
+                if (blockingSql != null && sql.contains(blockingSql)) {
                     sent.add(sql);
-                    boolean ended = cancelled.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    boolean ended = cancelled.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                     throw new SQLException(ended ? "canceling statement" : "nobody cancels it", "57014");
                 }
                 session = number;
@@ -277,7 +277,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
                 readOnly = sql.substring(sql.lastIndexOf(' ') + 1);
             }
             try {
-                Script script = play(sql);
+                Script script = runScript(sql);
                 if (sql.contains(ending) || sql.endsWith("; commit")) {
                     state = TransactionState.IDLE;
                 }
@@ -301,7 +301,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
-    private static @Nullable Object nothing(Object self, Method method, @Nullable Object @Nullable [] arguments) {
+    private static @Nullable Object defaultValue(Object self, Method method, @Nullable Object @Nullable [] arguments) {
         if (method.getName().equals("equals") && arguments != null) {
             return self == arguments[0];
         }

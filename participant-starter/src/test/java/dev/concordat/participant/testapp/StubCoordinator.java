@@ -26,19 +26,19 @@ public final class StubCoordinator implements AutoCloseable {
     public record Request(String method, String path, String body, String authorization, String traceparent) {}
 
     /** One response. Status 0 closes the connection without a response, and without seconds there is no Retry-After. */
-    public record Answer(
+    public record Response(
             int status,
             String contentType,
             String body,
             @Nullable Integer retryAfter) {
 
         /** Creates a response without Retry-After. */
-        public Answer(int status, String contentType, String body) {
+        public Response(int status, String contentType, String body) {
             this(status, contentType, body, null);
         }
 
         /** Creates a response as coordinators send it: JSON, with errors as problem details. */
-        public Answer(int status, String body) {
+        public Response(int status, String body) {
             this(status, status < 400 ? "application/json" : "application/problem+json", body);
         }
     }
@@ -47,7 +47,7 @@ public final class StubCoordinator implements AutoCloseable {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final List<String> subjects = new CopyOnWriteArrayList<>();
     private volatile @Nullable String leader;
-    private volatile Function<Request, Answer> behaviour = StubCoordinator::committing;
+    private volatile Function<Request, Response> behaviour = StubCoordinator::committing;
 
     public StubCoordinator() {
         this(null);
@@ -95,7 +95,7 @@ public final class StubCoordinator implements AutoCloseable {
                 + server.getAddress().getPort();
     }
 
-    public void behave(Function<Request, Answer> newBehaviour) {
+    public void respondWith(Function<Request, Response> newBehaviour) {
         behaviour = newBehaviour;
     }
 
@@ -105,33 +105,33 @@ public final class StubCoordinator implements AutoCloseable {
     }
 
     /** Rejects the request, as a coordinator without a known leader does. */
-    public static Answer refusing(Request request) {
-        return new Answer(503, "{\"type\":\"urn:concordat:problem:unavailable\",\"status\":503}");
+    public static Response refusing(Request request) {
+        return new Response(503, "{\"type\":\"urn:concordat:problem:unavailable\",\"status\":503}");
     }
 
     /** Rejects requests for this many seconds, as an overloaded coordinator does. */
-    public static Answer overloaded(int seconds) {
-        return new Answer(503, "application/problem+json", "{\"type\":\"urn:concordat:problem:overloaded\"}", seconds);
+    public static Response overloaded(int seconds) {
+        return new Response(503, "application/problem+json", "{\"type\":\"urn:concordat:problem:overloaded\"}", seconds);
     }
 
     /**
      * Returns the response of a proxy that lost its connection to a coordinator, before or after it forwarded the
      * request.
      */
-    public static Answer proxying(Request request) {
-        return new Answer(
+    public static Response proxying(Request request) {
+        return new Response(
                 503, "text/plain", "upstream connect error or disconnect/reset before headers. reset reason: overflow");
     }
 
     /** Decides as requested, reports commits as already completed, and returns no outcomes to inquiries. */
-    public static Answer committing(Request request) {
+    public static Response committing(Request request) {
         if (request.path().endsWith("/commit")) {
-            return new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}");
+            return new Response(200, "{\"status\":\"committed\",\"decision\":\"commit\"}");
         }
         if (request.path().endsWith("/abort")) {
-            return new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"requested\"}");
+            return new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"requested\"}");
         }
-        return new Answer(200, request.path().endsWith("/outcomes") ? "{\"outcomes\":[]}" : "{}");
+        return new Response(200, request.path().endsWith("/outcomes") ? "{\"outcomes\":[]}" : "{}");
     }
 
     /** Returns the subjects of the client certificates, one for each request. */
@@ -176,21 +176,21 @@ public final class StubCoordinator implements AutoCloseable {
             if (exchange instanceof HttpsExchange secure) {
                 subjects.add(secure.getSSLSession().getPeerPrincipal().getName());
             }
-            Answer answer = behaviour.apply(request);
-            if (answer.status() == 0) {
+            Response response = behaviour.apply(request);
+            if (response.status() == 0) {
                 return;
             }
-            byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", answer.contentType());
-            if (answer.retryAfter() != null) {
+            byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", response.contentType());
+            if (response.retryAfter() != null) {
                 exchange.getResponseHeaders()
-                        .set("Retry-After", answer.retryAfter().toString());
+                        .set("Retry-After", response.retryAfter().toString());
             }
             String named = leader;
             if (named != null) {
                 exchange.getResponseHeaders().set("Concordat-Leader", named);
             }
-            exchange.sendResponseHeaders(answer.status(), body.length);
+            exchange.sendResponseHeaders(response.status(), body.length);
             exchange.getResponseBody().write(body);
         }
     }

@@ -22,7 +22,7 @@ public final class DurationText {
      * @throws IllegalArgumentException if the text is malformed; the message says how to write it
      */
     public static Duration parse(String text) {
-        String trimmed = TypedText.trim(text);
+        String trimmed = UserInput.trim(text);
         Matcher units = WITH_UNITS.matcher(trimmed);
         try {
             if (ISO.matcher(trimmed).matches()) {

@@ -103,7 +103,7 @@ public final class ReloadingFile<T> implements Supplier<T> {
             if (bytes.length > maxBytes) {
                 throw new IllegalArgumentException("it is larger than " + maxBytes / 1024 + " KiB");
             }
-            return TypedText.decode(bytes);
+            return UserInput.decode(bytes);
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("there is no such file", e);
         } catch (AccessDeniedException e) {

@@ -25,30 +25,30 @@ final class BadRequests {
 
     private static Problem unreadable(Throwable cause) {
         return switch (cause) {
-            case ProblemException own -> own.problem();
+            case ProblemException problemException -> problemException.problem();
             case UnrecognizedPropertyException unknown ->
                 Problem.invalidRequest("The field " + unknown.getPropertyName() + " is unknown; the fields are "
                         + unknown.getKnownPropertyIds() + ".");
-            case MismatchedInputException wrong -> Problem.invalidRequest(wrongType(wrong));
+            case MismatchedInputException mismatch -> Problem.invalidRequest(wrongType(mismatch));
             case StreamReadException malformed -> Problem.invalidRequest(syntaxError(malformed));
             default -> Problem.invalidRequest(NO_OBJECT);
         };
     }
 
-    private static String wrongType(MismatchedInputException wrong) {
-        if (wrong.getPath().isEmpty()) {
+    private static String wrongType(MismatchedInputException mismatch) {
+        if (mismatch.getPath().isEmpty()) {
             return NO_OBJECT;
         }
-        return "The field " + wrong.getPath().getLast().getPropertyName()
-                + (wrong.getTargetType() == String.class
+        return "The field " + mismatch.getPath().getLast().getPropertyName()
+                + (mismatch.getTargetType() == String.class
                         ? " must be a JSON string; put its value in double quotes."
                         : " has the wrong JSON type.");
     }
 
     private static String syntaxError(StreamReadException malformed) {
-        TokenStreamLocation at = malformed.getLocation();
+        TokenStreamLocation location = malformed.getLocation();
         return "The body is not valid JSON"
-                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
+                + (location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr()) + ": "
                 + malformed.getOriginalMessage().replaceAll(" \\(.*", "") + ".";
     }
 }

@@ -33,13 +33,13 @@ public record Problem(
     }
 
     /** Returns a copy of this problem that names the given transaction. */
-    public Problem in(String newTransaction) {
+    public Problem withTransaction(String newTransaction) {
         return new Problem(status, slug, title, detail, newTransaction);
     }
 
     /** Returns the slug of a problem from another service; empty if its type lacks the sample's prefix. */
-    public static String slugOf(ProblemDetail answered) {
-        String type = String.valueOf(answered.getType());
+    public static String slugOf(ProblemDetail response) {
+        String type = String.valueOf(response.getType());
         return type.startsWith(PREFIX) ? type.substring(PREFIX.length()) : "";
     }
 

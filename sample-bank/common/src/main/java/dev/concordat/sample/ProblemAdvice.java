@@ -15,8 +15,8 @@ import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExcep
 public class ProblemAdvice extends ResponseEntityExceptionHandler {
 
     @ExceptionHandler
-    ResponseEntity<Object> refused(ProblemException e) {
-        return answer(e.problem(), new HttpHeaders());
+    ResponseEntity<Object> handleProblem(ProblemException e) {
+        return toResponse(e.problem(), new HttpHeaders());
     }
 
     @Override
@@ -25,10 +25,10 @@ public class ProblemAdvice extends ResponseEntityExceptionHandler {
         Problem problem = status.isSameCodeAs(HttpStatus.BAD_REQUEST)
                 ? BadRequests.problem(e)
                 : standard(HttpStatus.valueOf(status.value()));
-        return answer(problem, headers);
+        return toResponse(problem, headers);
     }
 
-    private static ResponseEntity<Object> answer(Problem problem, HttpHeaders headers) {
+    private static ResponseEntity<Object> toResponse(Problem problem, HttpHeaders headers) {
         return ResponseEntity.status(problem.status()).headers(headers).body(problem.toDetail());
     }
 

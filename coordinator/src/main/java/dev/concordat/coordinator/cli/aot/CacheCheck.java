@@ -19,7 +19,7 @@ public final class CacheCheck {
      * @param options the JVM's options
      * @param info the system property {@code java.vm.info}, which shows whether class data sharing is active
      */
-    public static Optional<String> complaint(List<String> options, String info) {
+    public static Optional<String> warning(List<String> options, String info) {
         if (info.contains("sharing")) {
             return Optional.empty();
         }

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.cli.aot;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,8 +25,8 @@ import org.springframework.util.FileSystemUtils;
 final class TrainingRun implements AutoCloseable {
 
     static final int TRANSACTIONS = 300;
-    private static final Duration START = Duration.ofMinutes(2);
-    private static final Duration STOP = Duration.ofMinutes(3);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 100;
     private static final int OK = 200;
     private static final Pattern BRANCH = Pattern.compile("\\{\"transaction\":\"([0-9A-Z]+)\",\"branch\":\"([^\"]+)\"");
@@ -34,7 +34,7 @@ final class TrainingRun implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final Path directory;
     private final URI url;
-    private final Coordinators node;
+    private final ClusterClient node;
     private final Process process;
     private final HttpServer participant;
 
@@ -46,11 +46,11 @@ final class TrainingRun implements AutoCloseable {
     TrainingRun(Path target, Path jar) throws IOException {
         directory = Files.createDirectory(target.resolve("practice"));
         url = URI.create("http://127.0.0.1:" + freePort() + "/");
-        node = new Coordinators(List.of(url), null);
+        node = new ClusterClient(List.of(url), null);
         participant = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         participant.setExecutor(
                 Executors.newCachedThreadPool(task -> Thread.ofVirtual().unstarted(task)));
-        ProcessBuilder start = new ProcessBuilder(
+        ProcessBuilder builder = new ProcessBuilder(
                         Unpack.java(),
                         cacheOutput(target),
                         "-Xlog:aot=off",
@@ -63,8 +63,8 @@ final class TrainingRun implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile());
         // The environment's settings are meant for the real node.
-        start.environment().clear();
-        process = start.start();
+        builder.environment().clear();
+        process = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "end of the training run"));
     }
 
@@ -73,20 +73,20 @@ final class TrainingRun implements AutoCloseable {
     }
 
     /** Kills the training node left behind by a command that was itself killed. */
-    static void endThoseOf(Path target) {
+    static void killOrphans(Path target) {
         ProcessHandle.allProcesses()
                 .filter(process -> process.info().arguments().stream()
                         .flatMap(Arrays::stream)
                         .anyMatch(cacheOutput(target)::equals))
-                .forEach(left -> {
-                    left.destroyForcibly();
-                    left.onExit().join();
+                .forEach(orphan -> {
+                    orphan.destroyForcibly();
+                    orphan.onExit().join();
                 });
     }
 
     private static int freePort() throws IOException {
-        try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return any.getLocalPort();
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
         }
     }
 
@@ -94,18 +94,18 @@ final class TrainingRun implements AutoCloseable {
     void run() throws IOException, InterruptedException {
         awaitReadiness();
         participant.createContext("/", exchange -> {
-            String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             String results = String.join(
                     ",",
-                    BRANCH.matcher(asked)
+                    BRANCH.matcher(request)
                             .results()
                             .map(branch -> "{\"transaction\":\"%s\",\"branch\":\"%s\",\"result\":\"done\"}"
                                     .formatted(branch.group(1), branch.group(2)))
                             .toList());
-            byte[] answer = ("{\"results\":[" + results + "]}").getBytes(StandardCharsets.UTF_8);
+            byte[] response = ("{\"results\":[" + results + "]}").getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(OK, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(OK, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
         participant.start();
@@ -130,32 +130,32 @@ final class TrainingRun implements AutoCloseable {
     }
 
     private void awaitReadiness() throws IOException, InterruptedException {
-        long until = System.nanoTime() + START.toNanos();
-        while (process.isAlive() && System.nanoTime() < until) {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (process.isAlive() && System.nanoTime() < deadline) {
             try {
                 if (node.probe(url, "actuator/health/readiness").status() == OK) {
                     return;
                 }
-            } catch (IOException notYet) {
+            } catch (IOException notReady) {
                 // Retried below.
             }
             process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
-        throw failed("did not start");
+        throw failure("did not start");
     }
 
     /** Stops the node, which then writes the AOT cache. */
-    void end() throws IOException, InterruptedException {
+    void stop() throws IOException, InterruptedException {
         process.destroy();
-        if (!process.waitFor(STOP.toSeconds(), TimeUnit.SECONDS)) {
-            throw failed("did not stop");
+        if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw failure("did not stop");
         }
     }
 
-    private ClientFailure failed(String what) throws IOException {
-        String said = Files.readString(directory.resolve("log")).strip();
+    private ClientFailure failure(String problem) throws IOException {
+        String output = Files.readString(directory.resolve("log")).strip();
         return new ClientFailure(
-                "The node of the training run " + what + (said.isEmpty() ? "" : ", with this output: " + said),
+                "The node of the training run " + problem + (output.isEmpty() ? "" : ", with this output: " + output),
                 "Start the unpacked jar by java -jar; it is complete without this step");
     }
 

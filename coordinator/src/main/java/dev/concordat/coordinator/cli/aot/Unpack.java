@@ -45,9 +45,9 @@ public final class Unpack {
                     "There is no jar to unpack", "Run it by java -jar concordat-coordinator.jar " + COMMAND);
         }
         Path target = to.toAbsolutePath().normalize();
-        try (Destination destination = Destination.take(target)) {
+        try (UnpackDirectory unpackDirectory = UnpackDirectory.claim(target)) {
             Path start = new Unpack(jar, target, progress).run(demo);
-            destination.finish();
+            unpackDirectory.finish();
             return "@" + start;
         } catch (IOException e) {
             throw new ClientFailure(
@@ -62,12 +62,12 @@ public final class Unpack {
     private Path run(boolean demo) throws IOException, InterruptedException {
         progress.println("1 of 3: unpacking");
         extract();
-        try (TrainingRun practice = new TrainingRun(target, target.resolve(jar.getFileName()))) {
+        try (TrainingRun training = new TrainingRun(target, target.resolve(jar.getFileName()))) {
             progress.println(
                     "2 of 3: training run of " + TrainingRun.TRANSACTIONS + " transactions on a temporary node");
-            practice.run();
+            training.run();
             progress.println("3 of 3: writing the AOT cache");
-            practice.end();
+            training.stop();
         }
         return StartOptions.write(target, target.resolve(jar.getFileName()), demo);
     }

@@ -1,15 +1,15 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.Evidence;
-import dev.concordat.coordinator.cli.audit.judgement.Finding;
-import dev.concordat.coordinator.cli.audit.judgement.Judge;
+import dev.concordat.coordinator.cli.audit.rules.Evidence;
+import dev.concordat.coordinator.cli.audit.rules.Finding;
+import dev.concordat.coordinator.cli.audit.rules.AuditRules;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorUrls;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Secrets;
-import dev.concordat.coordinator.cli.client.Target;
-import dev.concordat.coordinator.cli.client.Targets;
+import dev.concordat.coordinator.cli.client.ClusterTarget;
+import dev.concordat.coordinator.cli.client.ClusterTargets;
 import dev.concordat.protocol.TransactionId;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class Audit {
     /** The name of the command that checks whether a cluster has finished draining. */
     public static final String DRAINED = "drained";
 
-    private static final int COULD_NOT_ASK = 1;
+    private static final int EXIT_QUERY_FAILED = 1;
 
     private Audit() {}
 
@@ -50,8 +50,8 @@ public final class Audit {
     }
 
     /** The body of a command, which returns the exit code. */
-    private interface Work {
-        int run(Options options, Secrets secrets);
+    private interface CommandBody {
+        int run(AuditOptions auditOptions, Secrets secrets);
     }
 
     /**
@@ -61,31 +61,31 @@ public final class Audit {
      * @return exit code: 0 nothing wrong, 3 violations, 4 warnings, 1 the query failed
      */
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return guarded(
+        return runCommand(
                 "Concordat could not audit. ",
                 arguments,
                 new AuditArguments.ForAudit(),
                 environment,
                 err,
-                (options, secrets) -> {
-                    List<Target> targets = Targets.group(options.targets(), secrets.token());
+                (auditOptions, secrets) -> {
+                    List<ClusterTarget> targets = ClusterTargets.group(auditOptions.targets(), secrets.token());
                     if (targets.size() > 1) {
                         ClusterAudits audits =
-                                ClusterAudits.run(targets, target -> audit(options.at(target), secrets, err));
-                        out.print(options.json() ? audits.json() + "\n" : audits.text());
+                                ClusterAudits.run(targets, clusterTarget -> audit(auditOptions.withTarget(clusterTarget), secrets, err));
+                        out.print(auditOptions.json() ? audits.json() + "\n" : audits.text());
                         out.flush();
                         return audits.exitCode();
                     }
-                    Result result = audit(
-                            options.at(
-                                    options.targets().size() == 1
-                                            ? options.targets().getFirst()
+                    AuditResult auditResult = audit(
+                            auditOptions.withTarget(
+                                    auditOptions.targets().size() == 1
+                                            ? auditOptions.targets().getFirst()
                                             : targets.getFirst()),
                             secrets,
                             err);
-                    out.print(options.json() ? JsonReport.of(result) + "\n" : TextReport.of(result));
+                    out.print(auditOptions.json() ? JsonReport.of(auditResult) + "\n" : TextReport.of(auditResult));
                     out.flush();
-                    return result.verdict().exitCode();
+                    return auditResult.verdict().exitCode();
                 });
     }
 
@@ -96,13 +96,13 @@ public final class Audit {
      * @return exit code: 0 nothing is lost, 4 something is, 1 the query failed
      */
     public static int lost(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return guarded("lost: ", arguments, new AuditArguments.ForLost(), environment, err, (options, secrets) -> {
-            EvidenceCollector looks =
-                    looks(options.at(only(Targets.group(options.targets(), secrets.token()))), secrets, err);
-            Evidence evidence = looks.lost();
+        return runCommand("lost: ", arguments, new AuditArguments.ForLost(), environment, err, (auditOptions, secrets) -> {
+            EvidenceCollector collector =
+                    collector(auditOptions.withTarget(requireSingle(ClusterTargets.group(auditOptions.targets(), secrets.token()))), secrets, err);
+            Evidence evidence = collector.collectLost();
             LostReport report =
-                    new LostReport(evidence, looks.lostUntil(), urls(options), InitiatorLogs.read(options.logs()));
-            out.print(options.json() ? report.json() + "\n" : report.text());
+                    new LostReport(evidence, collector.lostUntil(), urls(auditOptions), InitiatorLogs.read(auditOptions.logs()));
+            out.print(auditOptions.json() ? report.json() + "\n" : report.text());
             out.flush();
             return report.verdict().exitCode();
         });
@@ -116,20 +116,20 @@ public final class Audit {
      */
     public static int drained(
             List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return guarded("drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (given, secrets) -> {
-            Options options = given.at(only(Targets.identify(given.targets(), secrets.token())));
+        return runCommand("drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (parsed, secrets) -> {
+            AuditOptions auditOptions = parsed.withTarget(requireSingle(ClusterTargets.identify(parsed.targets(), secrets.token())));
             DrainReport report = DrainReport.read(
-                    options,
-                    readers(options, secrets),
-                    new Coordinators(options.coordinators(), secrets.token()),
+                    auditOptions,
+                    readers(auditOptions, secrets),
+                    new ClusterClient(auditOptions.coordinators(), secrets.token()),
                     Instant.now());
-            out.print(options.json() ? report.json() + "\n" : report.text());
+            out.print(auditOptions.json() ? report.json() + "\n" : report.text());
             out.flush();
             return report.verdict().exitCode();
         });
     }
 
-    private static Target only(List<Target> targets) {
+    private static ClusterTarget requireSingle(List<ClusterTarget> targets) {
         if (targets.size() > 1) {
             throw new ClientFailure(
                     "This command works on one cluster, and --coordinator names several", "Name the nodes of one");
@@ -137,77 +137,77 @@ public final class Audit {
         return targets.getFirst();
     }
 
-    private static int guarded(
-            String start,
+    private static int runCommand(
+            String errorPrefix,
             List<String> arguments,
             AuditArguments command,
             Map<String, String> environment,
             PrintStream err,
-            Work work) {
+            CommandBody body) {
         try {
-            Options options = Options.parse(arguments, command);
-            Secrets secrets = Secrets.of(environment, options.tokenFile());
-            warnOfToken(options, secrets, err);
-            return work.run(options, secrets);
+            AuditOptions auditOptions = AuditOptions.parse(arguments, command);
+            Secrets secrets = Secrets.of(environment, auditOptions.tokenFile());
+            warnIfTokenUnencrypted(auditOptions, secrets, err);
+            return body.run(auditOptions, secrets);
         } catch (ClientFailure failure) {
-            err.println(start + failure.getMessage());
-            return COULD_NOT_ASK;
-        } catch (RuntimeException unforeseen) {
+            err.println(errorPrefix + failure.getMessage());
+            return EXIT_QUERY_FAILED;
+        } catch (RuntimeException unexpected) {
             // Its message may contain secrets, so it is not printed.
-            err.println(start + "Unexpected error ("
-                    + unforeseen.getClass().getName()
-                    + (unforeseen.getCause() == null
+            err.println(errorPrefix + "Unexpected error ("
+                    + unexpected.getClass().getName()
+                    + (unexpected.getCause() == null
                             ? ""
-                            : ", " + unforeseen.getCause().getClass().getName())
+                            : ", " + unexpected.getCause().getClass().getName())
                     + "), which is a bug to report. Use the jar of the same version as the coordinators.");
-            return COULD_NOT_ASK;
+            return EXIT_QUERY_FAILED;
         }
     }
 
-    private static Map<String, String> urls(Options options) {
+    private static Map<String, String> urls(AuditOptions auditOptions) {
         Map<String, String> urls = new LinkedHashMap<>();
-        options.databases().forEach((name, url) -> urls.put(name, url.shown()));
+        auditOptions.databases().forEach((name, url) -> urls.put(name, url.redacted()));
         return urls;
     }
 
-    private static List<DatabaseReader> readers(Options options, Secrets secrets) {
+    private static List<DatabaseReader> readers(AuditOptions auditOptions, Secrets secrets) {
         List<DatabaseReader> databases = new ArrayList<>();
-        options.databases()
+        auditOptions.databases()
                 .forEach((name, url) -> databases.add(
-                        new DatabaseReader(name, url, options.cluster(), options.user(), secrets, ReadBounds.USUAL)));
+                        new DatabaseReader(name, url, auditOptions.cluster(), auditOptions.user(), secrets, ReadLimits.DEFAULT)));
         return databases;
     }
 
-    private static EvidenceCollector looks(Options options, Secrets secrets, PrintStream err) {
+    private static EvidenceCollector collector(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
         return new EvidenceCollector(
-                options.cluster(),
-                readers(options, secrets),
-                new Coordinators(options.coordinators(), secrets.token()),
-                options.fenceRetention(),
+                auditOptions.cluster(),
+                readers(auditOptions, secrets),
+                new ClusterClient(auditOptions.coordinators(), secrets.token()),
+                auditOptions.fenceRetention(),
                 InstantSource.system(),
                 err);
     }
 
-    private static Result audit(Options options, Secrets secrets, PrintStream err) {
-        EvidenceCollector looks = looks(options, secrets, err);
-        Invocation invocation = Invocation.here(options.coordinators());
-        Evidence first = looks.first(options.since());
-        List<Finding> findings = Judge.judge(first);
-        SortedSet<TransactionId> suspects = Judge.suspects(first, findings);
+    private static AuditResult audit(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
+        EvidenceCollector collector = collector(auditOptions, secrets, err);
+        Invocation invocation = Invocation.current(auditOptions.coordinators());
+        Evidence first = collector.firstPass(auditOptions.since());
+        List<Finding> findings = AuditRules.evaluate(first);
+        SortedSet<TransactionId> suspects = AuditRules.suspects(first, findings);
         if (suspects.isEmpty()) {
-            return new Result(first, findings, urls(options), invocation);
+            return new AuditResult(first, findings, urls(auditOptions), invocation);
         }
         err.println("checking " + suspects.size() + " transactions again in "
-                + options.settle().toMillis() / 1000.0 + " s");
-        pause(options.settle());
-        List<Finding> again = Judge.judge(looks.second(suspects, first.homes()));
-        return new Result(first, Judge.standing(findings, again), urls(options), invocation);
+                + auditOptions.settle().toMillis() / 1000.0 + " s");
+        pause(auditOptions.settle());
+        List<Finding> secondFindings = AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
+        return new AuditResult(first, AuditRules.confirmed(findings, secondFindings), urls(auditOptions), invocation);
     }
 
     /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 7), so this is not an error. */
-    private static void warnOfToken(Options options, Secrets secrets, PrintStream err) {
+    private static void warnIfTokenUnencrypted(AuditOptions auditOptions, Secrets secrets, PrintStream err) {
         if (secrets.token() != null) {
-            CoordinatorUrls.inTheOpen(options.coordinators())
+            CoordinatorUrls.unencrypted(auditOptions.coordinators())
                     .forEach(url -> err.println("the token goes to " + url + " unencrypted"));
         }
     }

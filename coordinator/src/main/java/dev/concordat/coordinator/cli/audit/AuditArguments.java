@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Declares the command lines of {@code audit}, {@code lost} and {@code drained}. {@link Options} validates the values. */
+/** Declares the command lines of {@code audit}, {@code lost} and {@code drained}. {@link AuditOptions} validates the values. */
 abstract class AuditArguments {
 
     static final String SEE_HELP = "--help lists the options";

@@ -1,11 +1,11 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Finding;
-import dev.concordat.coordinator.cli.audit.judgement.Rule;
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Finding;
+import dev.concordat.coordinator.cli.audit.rules.Rule;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.Target;
+import dev.concordat.coordinator.cli.client.ClusterTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,45 +24,45 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param failures why the other clusters could not be audited
  */
-record ClusterAudits(List<Result> results, Map<String, String> failures) {
+record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
 
-    private static final int COULD_NOT_ASK = 1;
+    private static final int EXIT_QUERY_FAILED = 1;
 
     /** Audits one cluster after the other. Each audit's remarks about the other audited clusters are dropped. */
-    static ClusterAudits run(List<Target> targets, Function<Target, Result> audit) {
-        List<Result> results = new ArrayList<>();
+    static ClusterAudits run(List<ClusterTarget> targets, Function<ClusterTarget, AuditResult> audit) {
+        List<AuditResult> results = new ArrayList<>();
         Map<String, String> failures = new LinkedHashMap<>();
-        for (Target target : targets) {
+        for (ClusterTarget clusterTarget : targets) {
             try {
-                if (target.id() == null) {
+                if (clusterTarget.id() == null) {
                     throw new ClientFailure(
                             "The nodes do not report their cluster",
                             "Start them, or write --coordinator=ID=URL[,URL…]");
                 }
-                results.add(audit.apply(target));
+                results.add(audit.apply(clusterTarget));
             } catch (ClientFailure failure) {
-                failures.put(target.label(), String.valueOf(failure.getMessage()));
+                failures.put(clusterTarget.label(), String.valueOf(failure.getMessage()));
             }
         }
         return new ClusterAudits(
-                results.stream().map(result -> withoutCovered(result, results)).toList(), failures);
+                results.stream().map(auditResult -> withoutCovered(auditResult, results)).toList(), failures);
     }
 
-    private static Result withoutCovered(Result result, List<Result> all) {
-        List<Finding> open = result.findings().stream()
-                .filter(finding -> !isCovered(finding, result, all))
+    private static AuditResult withoutCovered(AuditResult auditResult, List<AuditResult> all) {
+        List<Finding> open = auditResult.findings().stream()
+                .filter(finding -> !isCovered(finding, auditResult, all))
                 .toList();
-        return new Result(result.evidence(), open, result.urls(), result.invocation());
+        return new AuditResult(auditResult.evidence(), open, auditResult.urls(), auditResult.invocation());
     }
 
     /** What belongs to no audited cluster is reported once, with the first of them. */
-    private static boolean isCovered(Finding finding, Result result, List<Result> all) {
+    private static boolean isCovered(Finding finding, AuditResult auditResult, List<AuditResult> all) {
         Finding.Subject subject = finding.subject();
         boolean first =
-                result.evidence().cluster().equals(all.getFirst().evidence().cluster());
+                auditResult.evidence().cluster().equals(all.getFirst().evidence().cluster());
         if (subject.rule() == Rule.FOREIGN_CLUSTER) {
             return !first
-                    || readings(result, subject)
+                    || readings(auditResult, subject)
                             .flatMap(reading -> reading.prepared().stream())
                             .filter(branch -> branch.name().transaction().equals(subject.transaction()))
                             .allMatch(branch -> all.stream()
@@ -75,25 +75,25 @@ record ClusterAudits(List<Result> results, Map<String, String> failures) {
                     .flatMap(other -> readings(other, subject))
                     .mapToLong(reading -> reading.fence().size())
                     .sum();
-            return !first || readings(result, subject).allMatch(reading -> reading.foreignRows() <= audited);
+            return !first || readings(auditResult, subject).allMatch(reading -> reading.foreignRows() <= audited);
         }
         return false;
     }
 
-    private static Stream<DatabaseReading> readings(Result result, Finding.Subject subject) {
-        return result.databases().stream().filter(reading -> reading.database().equals(subject.database()));
+    private static Stream<DatabaseReading> readings(AuditResult auditResult, Finding.Subject subject) {
+        return auditResult.databases().stream().filter(reading -> reading.database().equals(subject.database()));
     }
 
     private Verdict verdict() {
         return results.stream()
-                .map(Result::verdict)
+                .map(AuditResult::verdict)
                 .max(Comparator.naturalOrder())
                 .orElse(Verdict.CLEAN);
     }
 
     /** A violation outranks a cluster that could not be audited. */
     int exitCode() {
-        return failures.isEmpty() || verdict() == Verdict.VIOLATIONS ? verdict().exitCode() : COULD_NOT_ASK;
+        return failures.isEmpty() || verdict() == Verdict.VIOLATIONS ? verdict().exitCode() : EXIT_QUERY_FAILED;
     }
 
     String text() {
@@ -109,10 +109,10 @@ record ClusterAudits(List<Result> results, Map<String, String> failures) {
         ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put(
                 "verdict",
-                exitCode() == COULD_NOT_ASK ? "incomplete" : verdict().name().toLowerCase(Locale.ROOT));
+                exitCode() == EXIT_QUERY_FAILED ? "incomplete" : verdict().name().toLowerCase(Locale.ROOT));
         root.put("exitCode", exitCode());
         ArrayNode clusters = root.putArray("clusters");
-        results.forEach(result -> clusters.add(JsonReport.tree(result)));
+        results.forEach(auditResult -> clusters.add(JsonReport.tree(auditResult)));
         failures.forEach((cluster, problem) ->
                 clusters.addObject().put("cluster", cluster).put("error", problem));
         return root.toPrettyString();

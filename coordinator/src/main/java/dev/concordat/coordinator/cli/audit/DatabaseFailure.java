@@ -14,7 +14,7 @@ final class DatabaseFailure {
         String state = e.getSQLState() == null ? "" : e.getSQLState();
         String message = e.getMessage() == null ? e.toString() : e.getMessage();
         return new ClientFailure(
-                "The database " + url.shown() + " cannot be read: "
+                "The database " + url.redacted() + " cannot be read: "
                         + message.lines().findFirst().orElse(state).replaceAll("[.\\s]+$", ""),
                 url.product().remedy(e).orElseGet(() -> remedy(state)));
     }

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
@@ -18,37 +18,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one database, each time over a new read-only connection. Prepared transactions are read before the fence, so
  * that a branch that commits in between appears in both and not in neither. Connecting is limited to 10 s, a statement
- * to 30 s, and the data by {@link ReadBounds}. Thread-safe.
+ * to 30 s, and the data by {@link ReadLimits}. Thread-safe.
  */
 final class DatabaseReader {
 
     private final String name;
     private final DatabaseUrl url;
-    private final ReadBounds bounds;
+    private final ReadLimits limits;
     private final FenceReader fence;
     private final OutboxReader outbox;
     private final @Nullable String user;
     private final Secrets secrets;
 
     DatabaseReader(
-            String name, DatabaseUrl url, String cluster, @Nullable String user, Secrets secrets, ReadBounds bounds) {
+            String name, DatabaseUrl url, String cluster, @Nullable String user, Secrets secrets, ReadLimits limits) {
         this.name = name;
         this.url = url;
-        this.bounds = bounds;
-        this.fence = new FenceReader(name, url, cluster, bounds);
-        this.outbox = new OutboxReader(name, url, cluster, bounds);
+        this.limits = limits;
+        this.fence = new FenceReader(name, url, cluster, limits);
+        this.outbox = new OutboxReader(name, url, cluster, limits);
         this.user = user;
         this.secrets = secrets;
     }
 
     /** Reads the prepared transactions, and the fence rows of the given recent period. */
-    DatabaseReading recent(Duration since) {
-        return read(connection -> fence.recent(connection, since));
+    DatabaseReading readRecent(Duration since) {
+        return read(connection -> fence.readRecent(connection, since));
     }
 
     /** Reads the prepared transactions, and the fence rows of these transactions regardless of age. */
-    DatabaseReading of(Collection<TransactionId> transactions) {
-        return read(connection -> fence.of(connection, transactions));
+    DatabaseReading readByIds(Collection<TransactionId> transactions) {
+        return read(connection -> fence.readByIds(connection, transactions));
     }
 
     /** The fence query of one pass. */
@@ -62,19 +62,19 @@ final class DatabaseReader {
             connection.setReadOnly(true);
             // A single snapshot would predate the list of prepared transactions, and hide the commits made since.
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            product.limitStatements(connection);
+            product.setStatementTimeout(connection);
             if (product.isStandby(connection)) {
                 throw new ClientFailure(
-                        "The database " + url.shown() + " is a standby, which does not list prepared transactions",
+                        "The database " + url.redacted() + " is a standby, which does not list prepared transactions",
                         "Give the URL of its primary");
             }
-            ProductReader.Prepared listed = product.prepared(connection, name, bounds.prepared());
+            ProductReader.PreparedList listed = product.prepared(connection, name, limits.prepared());
             List<PreparedBranch> prepared = new ArrayList<>(listed.branches());
             DatabaseReading.TableAccess tccTable = product.access(connection, "concordat_tcc");
-            boolean tccCutShort = tccTable == DatabaseReading.TableAccess.READ
-                    && new TccReader(name, url, bounds).read(connection, prepared);
+            boolean tccTruncated = tccTable == DatabaseReading.TableAccess.READ
+                    && new TccReader(name, url, limits).read(connection, prepared);
             DatabaseReading.TableAccess outboxTable = product.access(connection, "concordat_outbox");
-            boolean outboxCutShort =
+            boolean outboxTruncated =
                     outboxTable == DatabaseReading.TableAccess.READ && outbox.read(connection, prepared);
             ServerReading server = product.server(connection);
             boolean hasFence = product.hasFence(connection);
@@ -89,8 +89,8 @@ final class DatabaseReader {
                     rows.foreign(),
                     hasFence ? fence.oldestRow(connection) : null,
                     hasFence ? fence.participants(connection) : Collections.emptySortedSet(),
-                    rows.cutShort(),
-                    listed.cutShort() || tccCutShort || outboxCutShort,
+                    rows.truncated(),
+                    listed.truncated() || tccTruncated || outboxTruncated,
                     tccTable,
                     outboxTable);
         } catch (SQLException e) {

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
  * A parsed JDBC URL.
  *
  * @param url the URL for the driver
- * @param place host and port as written
+ * @param hostAndPort host and port as written
  * @param name the database name
  */
-record DatabaseUrl(String url, String place, String name) {
+record DatabaseUrl(String url, String hostAndPort, String name) {
 
-    private static final Pattern FORM = Pattern.compile(
+    private static final Pattern URL_PATTERN = Pattern.compile(
             "jdbc:(?:postgresql|mysql|mariadb):(?://(?<place>[^/?@]+)/)?(?<name>[^/?@:]+)(?<query>\\?.*)?");
     private static final Pattern SECRET = Pattern.compile("[?&;][a-z.]*password[0-9]?=", Pattern.CASE_INSENSITIVE);
 
@@ -25,20 +25,20 @@ record DatabaseUrl(String url, String place, String name) {
      * @throws ClientFailure if it is not the URL of a supported product, names no database, or contains a password
      */
     static DatabaseUrl parse(String text) {
-        Matcher form = FORM.matcher(text);
+        Matcher matcher = URL_PATTERN.matcher(text);
         if (SECRET.matcher(text).find()) {
             throw new ClientFailure(
                     "--database has a password in it, which every user of this machine can read",
                     "Put it into the environment as " + Secrets.PASSWORD + " or " + Secrets.MYSQL_PASSWORD
                             + ", or into ~/.pgpass");
         }
-        if (!form.matches()) {
+        if (!matcher.matches()) {
             throw new ClientFailure(
-                    "--database=" + harmless(text) + " is not a JDBC URL of PostgreSQL, MySQL or MariaDB",
+                    "--database=" + redact(text) + " is not a JDBC URL of PostgreSQL, MySQL or MariaDB",
                     "Write jdbc:postgresql://host:port/database (or jdbc:mysql:, jdbc:mariadb:), without a user or password before the host");
         }
-        String place = form.group("place");
-        return new DatabaseUrl(text, place == null ? "localhost" : place, form.group("name"));
+        String hostAndPort = matcher.group("place");
+        return new DatabaseUrl(text, hostAndPort == null ? "localhost" : hostAndPort, matcher.group("name"));
     }
 
     ProductReader product() {
@@ -46,12 +46,12 @@ record DatabaseUrl(String url, String place, String name) {
     }
 
     /** Returns the URL without its parameters, which may be sensitive. */
-    String shown() {
+    String redacted() {
         return url.replaceAll("(?s)\\?.*", "");
     }
 
     /** Hides the whole text if it may contain a password, which can have any character and so cannot be cut out. */
-    private static String harmless(String text) {
+    private static String redact(String text) {
         return text.contains("@") || text.toLowerCase(Locale.ROOT).contains("pass")
                 ? "…"
                 : text.replaceAll("(?s)\\?.*", "");

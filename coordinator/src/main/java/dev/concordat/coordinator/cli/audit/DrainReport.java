@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
-import dev.concordat.coordinator.cli.client.Answer;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
@@ -28,12 +28,12 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
     private static final int NOT_FOUND = 404;
 
     /** Reads the databases first: a branch that is finished afterwards was decided, which the cluster then shows. */
-    static DrainReport read(Options options, List<DatabaseReader> databases, Coordinators coordinators, Instant now) {
+    static DrainReport read(AuditOptions auditOptions, List<DatabaseReader> databases, ClusterClient clusterClient, Instant now) {
         List<String> remaining = new ArrayList<>();
         for (DatabaseReader database : databases) {
-            DatabaseReading reading = database.of(List.of());
+            DatabaseReading reading = database.readByIds(List.of());
             reading.prepared().stream()
-                    .filter(branch -> branch.cluster().equals(options.cluster()))
+                    .filter(branch -> branch.cluster().equals(auditOptions.cluster()))
                     .collect(Collectors.groupingBy(
                             branch -> branch.messages() == null ? "branches prepared" : "branches with held messages",
                             TreeMap::new,
@@ -42,23 +42,23 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
             remaining.addAll(reading.gaps());
         }
         for (String status : List.of("active", "committing", "aborting")) {
-            newest(coordinators, "&status=" + status)
+            newest(clusterClient, "&status=" + status)
                     .ifPresent(view -> remaining.add("transactions are " + status + ", such as " + view.transaction()));
         }
-        newest(coordinators, "")
-                .filter(view -> view.createdAt().isAfter(now.minus(options.quiet())))
+        newest(clusterClient, "")
+                .filter(view -> view.createdAt().isAfter(now.minus(auditOptions.quiet())))
                 .ifPresent(view -> remaining.add("a transaction began at " + view.createdAt() + ", within the last "
-                        + options.quiet().toSeconds()
-                        + " s; check that all initiators have concordat.coordinator.clusters." + options.cluster()
+                        + auditOptions.quiet().toSeconds()
+                        + " s; check that all initiators have concordat.coordinator.clusters." + auditOptions.cluster()
                         + ".draining=true"));
-        firstLock(coordinators)
+        firstLock(clusterClient)
                 .ifPresent(name -> remaining.add("locks are held or waited for, such as '" + name + "'"));
-        coordinators.urls().forEach(node -> undecided(coordinators, node).ifPresent(remaining::add));
-        return new DrainReport(options.cluster(), remaining, databases.size());
+        clusterClient.urls().forEach(node -> undecided(clusterClient, node).ifPresent(remaining::add));
+        return new DrainReport(auditOptions.cluster(), remaining, databases.size());
     }
 
-    private static Optional<TransactionView> newest(Coordinators coordinators, String query) {
-        Answer page = coordinators.get("v1/transactions?limit=1" + query, "items");
+    private static Optional<TransactionView> newest(ClusterClient clusterClient, String query) {
+        CoordinatorResponse page = clusterClient.get("v1/transactions?limit=1" + query, "items");
         if (page.isProblem()) {
             throw page.failure();
         }
@@ -66,8 +66,8 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
     }
 
     /** A timed lock belongs to no transaction. A version without locks returns 404. */
-    private static Optional<String> firstLock(Coordinators coordinators) {
-        Answer page = coordinators.get("v1/locks?limit=1", "items");
+    private static Optional<String> firstLock(ClusterClient clusterClient) {
+        CoordinatorResponse page = clusterClient.get("v1/locks?limit=1", "items");
         if (page.isProblem() && page.status() != NOT_FOUND) {
             throw page.failure();
         }
@@ -76,9 +76,9 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
     }
 
     /** Each node knows only the inquiries that it received itself. */
-    private static Optional<String> undecided(Coordinators coordinators, URI node) {
+    private static Optional<String> undecided(ClusterClient clusterClient, URI node) {
         try {
-            long branches = coordinators
+            long branches = clusterClient
                     .probe(node, "v1/undecided")
                     .json()
                     .path("branches")

@@ -1,13 +1,13 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Evidence;
-import dev.concordat.coordinator.cli.audit.judgement.Homes;
-import dev.concordat.coordinator.cli.audit.judgement.Purge;
-import dev.concordat.coordinator.cli.audit.judgement.Word;
-import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Evidence;
+import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
+import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;
+import dev.concordat.coordinator.cli.audit.rules.ReportedStatus;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.ClusterClient;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the audit's evidence: it reads all databases and then queries the coordinators, {@value #AT_ONCE} requests
+ * Collects the audit's evidence: it reads all databases and then queries the coordinators, {@value #MAX_CONCURRENCY} requests
  * at a time.
  *
  * <p>The order matters while transactions are in flight. A visible row was decided before it was read, so the
@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class EvidenceCollector {
 
-    private static final int AT_ONCE = 8;
-    private static final int MANY = 1_000;
+    private static final int MAX_CONCURRENCY = 8;
+    private static final int PROGRESS_THRESHOLD = 1_000;
 
     private final String cluster;
     private final List<DatabaseReader> databases;
-    private final Coordinators coordinators;
+    private final ClusterClient clusterClient;
     private final TransactionReader transactions;
     private final Duration fenceRetention;
     private final InstantSource clock;
@@ -62,14 +62,14 @@ final class EvidenceCollector {
     EvidenceCollector(
             String cluster,
             List<DatabaseReader> databases,
-            Coordinators coordinators,
+            ClusterClient clusterClient,
             Duration fenceRetention,
             InstantSource clock,
             PrintStream progress) {
         this.cluster = cluster;
         this.databases = List.copyOf(databases);
-        this.coordinators = coordinators;
-        this.transactions = new TransactionReader(coordinators);
+        this.clusterClient = clusterClient;
+        this.transactions = new TransactionReader(clusterClient);
         this.fenceRetention = fenceRetention;
         this.clock = clock;
         this.progress = progress;
@@ -79,26 +79,26 @@ final class EvidenceCollector {
      * Runs the first pass. It reads the prepared transactions, the period's fence rows, and all decided but incomplete
      * transactions. It also lists the period's committed transactions, because all their rows may have been lost.
      */
-    Evidence first(Duration since) {
-        lostUntil = coordinators.lostUntil();
+    Evidence firstPass(Duration since) {
+        lostUntil = clusterClient.lostUntil();
         List<DatabaseReading> readings =
-                together(databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.recent(since)));
-        SortedMap<TransactionId, Word> words = new TreeMap<>();
-        TransactionReader.Listing listing = transactions.decided(clock.instant().minus(since));
-        for (TransactionView view : listing.views()) {
-            words.put(new TransactionId(view.transaction()), new Word.Known(view));
+                runConcurrently(databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readRecent(since)));
+        SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
+        TransactionReader.TransactionListing transactionListing = transactions.decided(clock.instant().minus(since));
+        for (TransactionView view : transactionListing.views()) {
+            statuses.put(new TransactionId(view.transaction()), new ReportedStatus.Known(view));
         }
-        SortedSet<TransactionId> silent = seen(readings);
-        silent.removeAll(words.keySet());
-        words.putAll(ask(silent));
-        return new Evidence(cluster, clock.instant(), readings, words, Homes.of(readings), listing.cutShort(), purge());
+        SortedSet<TransactionId> unlisted = transactionsIn(readings);
+        unlisted.removeAll(statuses.keySet());
+        statuses.putAll(queryStatus(unlisted));
+        return new Evidence(cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), transactionListing.truncated(), purgeHorizon());
     }
 
     /** Runs the second pass, over the given transactions only. */
-    Evidence second(SortedSet<TransactionId> suspects, Homes homes) {
-        List<DatabaseReading> readings = of(suspects);
-        SortedMap<TransactionId, Word> words = ask(suspects);
-        return new Evidence(cluster, clock.instant(), readings, words, homes.and(Homes.of(readings)), false, purge());
+    Evidence secondPass(SortedSet<TransactionId> suspects, ParticipantDatabases participantDatabases) {
+        List<DatabaseReading> readings = readDatabases(suspects);
+        SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(suspects);
+        return new Evidence(cluster, clock.instant(), readings, statuses, participantDatabases.merge(ParticipantDatabases.of(readings)), false, purgeHorizon());
     }
 
     /**
@@ -111,25 +111,25 @@ final class EvidenceCollector {
     }
 
     /** Reads the prepared transactions whose decision a restore lost, with all their fence rows regardless of age. */
-    Evidence lost() {
-        lostUntil = coordinators.lostUntil();
-        List<DatabaseReading> readings = lostUntil == null ? List.of() : of(new TreeSet<>());
-        SortedMap<TransactionId, Word> words = ask(seen(readings));
-        words.values().removeIf(word -> !(word instanceof Word.Lost));
-        readings = words.isEmpty() ? readings : of(words.keySet());
-        return new Evidence(cluster, clock.instant(), readings, words, Homes.of(readings), false, purge());
+    Evidence collectLost() {
+        lostUntil = clusterClient.lostUntil();
+        List<DatabaseReading> readings = lostUntil == null ? List.of() : readDatabases(new TreeSet<>());
+        SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(transactionsIn(readings));
+        statuses.values().removeIf(status -> !(status instanceof ReportedStatus.Lost));
+        readings = statuses.isEmpty() ? readings : readDatabases(statuses.keySet());
+        return new Evidence(cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), false, purgeHorizon());
     }
 
-    private Purge purge() {
-        return Purge.at(clock.instant(), fenceRetention, lostUntil);
+    private PurgeHorizon purgeHorizon() {
+        return PurgeHorizon.at(clock.instant(), fenceRetention, lostUntil);
     }
 
-    private List<DatabaseReading> of(Collection<TransactionId> transactions) {
-        return together(
-                databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.of(transactions)));
+    private List<DatabaseReading> readDatabases(Collection<TransactionId> transactions) {
+        return runConcurrently(
+                databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readByIds(transactions)));
     }
 
-    private SortedSet<TransactionId> seen(Collection<DatabaseReading> readings) {
+    private SortedSet<TransactionId> transactionsIn(Collection<DatabaseReading> readings) {
         SortedSet<TransactionId> seen = new TreeSet<>();
         for (DatabaseReading reading : readings) {
             reading.fence().forEach(row -> seen.add(row.name().transaction()));
@@ -140,48 +140,48 @@ final class EvidenceCollector {
         return seen;
     }
 
-    private SortedMap<TransactionId, Word> ask(SortedSet<TransactionId> transactions) {
-        if (transactions.size() > MANY) {
+    private SortedMap<TransactionId, ReportedStatus> queryStatus(SortedSet<TransactionId> transactions) {
+        if (transactions.size() > PROGRESS_THRESHOLD) {
             progress.println("querying the coordinators for " + transactions.size() + " transactions");
         }
-        SortedMap<TransactionId, Word> words = new TreeMap<>();
-        together(transactions.stream().map(transaction ->
-                        (Callable<Map.Entry<TransactionId, Word>>) () -> Map.entry(transaction, ask(transaction))))
-                .forEach(entry -> words.put(entry.getKey(), entry.getValue()));
-        return words;
+        SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
+        runConcurrently(transactions.stream().map(transaction ->
+                        (Callable<Map.Entry<TransactionId, ReportedStatus>>) () -> Map.entry(transaction, queryStatus(transaction))))
+                .forEach(entry -> statuses.put(entry.getKey(), entry.getValue()));
+        return statuses;
     }
 
-    private Word ask(TransactionId transaction) {
-        Answer answer = transactions.transaction(transaction);
-        if (!answer.isProblem()) {
-            return new Word.Known(TransactionReader.view(answer.body()));
+    private ReportedStatus queryStatus(TransactionId transaction) {
+        CoordinatorResponse response = transactions.transaction(transaction);
+        if (!response.isProblem()) {
+            return new ReportedStatus.Known(TransactionReader.view(response.body()));
         }
-        return switch (answer.slug()) {
-            case "transaction-unknown" -> new Word.Unknown();
+        return switch (response.slug()) {
+            case "transaction-unknown" -> new ReportedStatus.Unknown();
             case "outcome-forgotten" ->
                 lostUntil == null || transaction.createdAt().isAfter(lostUntil)
-                        ? new Word.Forgotten()
-                        : new Word.Lost(lostUntil);
-            case "id-from-the-future" -> new Word.Forgotten();
-            default -> throw answer.failure();
+                        ? new ReportedStatus.Forgotten()
+                        : new ReportedStatus.Lost(lostUntil);
+            case "id-from-the-future" -> new ReportedStatus.Forgotten();
+            default -> throw response.failure();
         };
     }
 
-    private static <T> List<T> together(Stream<Callable<T>> questions) {
+    private static <T> List<T> runConcurrently(Stream<Callable<T>> tasks) {
         try (ExecutorService threads =
-                Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
-            List<Future<T>> asked = questions.map(threads::submit).toList();
+                Executors.newFixedThreadPool(MAX_CONCURRENCY, Thread.ofVirtual().factory())) {
+            List<Future<T>> futures = tasks.map(threads::submit).toList();
             try {
-                List<T> answers = new ArrayList<>();
-                for (Future<T> question : asked) {
-                    answers.add(question.get());
+                List<T> results = new ArrayList<>();
+                for (Future<T> future : futures) {
+                    results.add(future.get());
                 }
-                return answers;
+                return results;
             } catch (ExecutionException e) {
-                asked.forEach(question -> question.cancel(true));
+                futures.forEach(future -> future.cancel(true));
                 throw e.getCause() instanceof ClientFailure failure ? failure : new IllegalStateException(e.getCause());
             } catch (InterruptedException e) {
-                asked.forEach(question -> question.cancel(true));
+                futures.forEach(future -> future.cancel(true));
                 Thread.currentThread().interrupt();
                 throw new ClientFailure("It was interrupted", "Try again");
             }

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.BranchName;
-import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
+import dev.concordat.coordinator.cli.audit.rules.BranchName;
+import dev.concordat.coordinator.cli.audit.rules.FenceRow;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class FenceReader {
 
-    private static final int FETCH = 5_000;
-    private static final int BATCH = 1_000;
+    private static final int FETCH_SIZE = 5_000;
+    private static final int BATCH_SIZE = 1_000;
 
     private static final String COLUMNS = "select transaction_id, branch, participant, kind = 'work' as work";
     private static final String RECENT = " from concordat_fence where created_at >= %s";
-    private static final String OF_OUR_CLUSTER =
+    private static final String SELECT_RECENT =
             COLUMNS + RECENT + " and coordinator = ? order by created_at desc limit ?";
-    private static final String OF_OTHER_CLUSTERS = "select count(*)" + RECENT + " and coordinator <> ?";
-    private static final String OF_TRANSACTIONS =
+    private static final String COUNT_FOREIGN = "select count(*)" + RECENT + " and coordinator <> ?";
+    private static final String SELECT_BY_IDS =
             COLUMNS + " from concordat_fence where transaction_id in (%s) and coordinator = ? limit ?";
     private static final String PARTICIPANTS =
             "select distinct participant from concordat_fence where coordinator = ? limit ?";
@@ -41,57 +41,57 @@ final class FenceReader {
     private final String database;
     private final DatabaseUrl url;
     private final String cluster;
-    private final ReadBounds bounds;
+    private final ReadLimits limits;
 
-    FenceReader(String database, DatabaseUrl url, String cluster, ReadBounds bounds) {
+    FenceReader(String database, DatabaseUrl url, String cluster, ReadLimits limits) {
         this.database = database;
         this.url = url;
         this.cluster = cluster;
-        this.bounds = bounds;
+        this.limits = limits;
     }
 
     /**
      * The fence rows of one pass.
      *
      * @param foreign the number of rows that belong to other clusters
-     * @param cutShort whether there are more rows than were read
+     * @param truncated whether there are more rows than were read
      */
-    record Rows(List<FenceRow> rows, long foreign, boolean cutShort) {
+    record Rows(List<FenceRow> rows, long foreign, boolean truncated) {
 
         static final Rows NONE = new Rows(List.of(), 0, false);
     }
 
     /** Reads the rows of the given recent period, or the newest of them if there are too many. */
-    Rows recent(Connection connection, Duration since) throws SQLException {
+    Rows readRecent(Connection connection, Duration since) throws SQLException {
         List<FenceRow> found = new ArrayList<>();
-        boolean cutShort =
-                read(connection, found, OF_OUR_CLUSTER.formatted(url.product().secondsAgo()), statement -> {
+        boolean truncated =
+                read(connection, found, SELECT_RECENT.formatted(url.product().secondsAgo()), statement -> {
                     statement.setLong(1, since.toSeconds());
                     statement.setString(2, cluster);
-                    statement.setInt(3, bounds.rows() + 1);
+                    statement.setInt(3, limits.rows() + 1);
                 });
-        return new Rows(found, foreign(connection, since), cutShort);
+        return new Rows(found, foreign(connection, since), truncated);
     }
 
-    /** Reads the rows of these transactions regardless of age, with {@value #BATCH} transactions per query. */
-    Rows of(Connection connection, Collection<TransactionId> transactions) throws SQLException {
+    /** Reads the rows of these transactions regardless of age, with {@value #BATCH_SIZE} transactions per query. */
+    Rows readByIds(Connection connection, Collection<TransactionId> transactions) throws SQLException {
         List<String> ids = transactions.stream().map(TransactionId::value).toList();
         List<FenceRow> found = new ArrayList<>();
-        boolean cutShort = false;
-        for (int from = 0; from < ids.size(); from += BATCH) {
+        boolean truncated = false;
+        for (int from = 0; from < ids.size(); from += BATCH_SIZE) {
             // Ids are validated and need no escaping. As literals they have the column's type, so its index is used.
-            String batch = ids.subList(from, Math.min(from + BATCH, ids.size())).stream()
+            String batch = ids.subList(from, Math.min(from + BATCH_SIZE, ids.size())).stream()
                     .collect(Collectors.joining("','", "'", "'"));
-            cutShort |= read(connection, found, OF_TRANSACTIONS.formatted(batch), statement -> {
+            truncated |= read(connection, found, SELECT_BY_IDS.formatted(batch), statement -> {
                 statement.setString(1, cluster);
-                statement.setInt(2, bounds.rows() + 1);
+                statement.setInt(2, limits.rows() + 1);
             });
         }
-        return new Rows(found, 0, cutShort);
+        return new Rows(found, 0, truncated);
     }
 
     /** Binds a statement's parameters. */
-    private interface Parameters {
+    private interface ParameterBinder {
         void set(PreparedStatement statement) throws SQLException;
     }
 
@@ -99,14 +99,14 @@ final class FenceReader {
      * Adds the rows of one query, which requests one row more than the limit, and returns whether that extra row
      * exists.
      */
-    private boolean read(Connection connection, List<FenceRow> found, String sql, Parameters parameters)
+    private boolean read(Connection connection, List<FenceRow> found, String sql, ParameterBinder parameterBinder)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setFetchSize(FETCH);
-            parameters.set(statement);
+            statement.setFetchSize(FETCH_SIZE);
+            parameterBinder.set(statement);
             try (ResultSet row = statement.executeQuery()) {
                 for (int read = 0; row.next(); read++) {
-                    if (read == bounds.rows()) {
+                    if (read == limits.rows()) {
                         return true;
                     }
                     found.add(new FenceRow(
@@ -118,7 +118,7 @@ final class FenceReader {
             }
         } catch (IllegalArgumentException malformed) {
             throw new ClientFailure(
-                    "concordat_fence of " + url.shown() + " holds a row that no participant writes: "
+                    "concordat_fence of " + url.redacted() + " holds a row that no participant writes: "
                             + malformed.getMessage(),
                     "Find out who wrote it");
         }
@@ -126,7 +126,7 @@ final class FenceReader {
 
     private long foreign(Connection connection, Duration since) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(
-                OF_OTHER_CLUSTERS.formatted(url.product().secondsAgo()))) {
+                COUNT_FOREIGN.formatted(url.product().secondsAgo()))) {
             statement.setLong(1, since.toSeconds());
             statement.setString(2, cluster);
             try (ResultSet row = statement.executeQuery()) {
@@ -143,7 +143,7 @@ final class FenceReader {
         SortedSet<String> found = new TreeSet<>();
         try (PreparedStatement statement = connection.prepareStatement(PARTICIPANTS)) {
             statement.setString(1, cluster);
-            statement.setInt(2, bounds.participants());
+            statement.setInt(2, limits.participants());
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
                     found.add(row.getString(1));

@@ -48,13 +48,13 @@ final class InitiatorLogs {
         if (!line.contains(MARKER)) {
             return;
         }
-        Matcher found = LINE.matcher(line);
-        if (!found.find()) {
+        Matcher matcher = LINE.matcher(line);
+        if (!matcher.find()) {
             throw new ClientFailure(
                     "--log=" + file + " has a truncated 'left out' line", "Export the log with complete lines");
         }
         listed.put(
-                new TransactionId(found.group(1)),
-                Set.copyOf(List.of(found.group(2).split(", ", -1))));
+                new TransactionId(matcher.group(1)),
+                Set.copyOf(List.of(matcher.group(2).split(", ", -1))));
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Finding;
-import dev.concordat.coordinator.cli.audit.judgement.MySqlServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Finding;
+import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,29 +21,29 @@ final class JsonReport {
 
     private JsonReport() {}
 
-    static String of(Result result) {
-        return JSON.writeValueAsString(tree(result));
+    static String of(AuditResult auditResult) {
+        return JSON.writeValueAsString(tree(auditResult));
     }
 
-    static ObjectNode tree(Result result) {
+    static ObjectNode tree(AuditResult auditResult) {
         ObjectNode root = JSON.createObjectNode();
-        root.put("cluster", result.evidence().cluster());
-        root.put("at", result.evidence().at().toString());
-        Instant purgedBefore = result.evidence().purge().before();
+        root.put("cluster", auditResult.evidence().cluster());
+        root.put("at", auditResult.evidence().at().toString());
+        Instant purgedBefore = auditResult.evidence().purge().before();
         if (purgedBefore != null) {
             root.put("purgedBefore", purgedBefore.toString());
         }
-        root.put("verdict", result.verdict().name().toLowerCase(Locale.ROOT));
-        root.put("exitCode", result.verdict().exitCode());
+        root.put("verdict", auditResult.verdict().name().toLowerCase(Locale.ROOT));
+        root.put("exitCode", auditResult.verdict().exitCode());
         var databases = root.putArray("databases");
-        result.databases()
+        auditResult.databases()
                 .forEach(reading ->
-                        describe(databases.addObject(), reading, result.urls().getOrDefault(reading.database(), "")));
+                        describe(databases.addObject(), reading, auditResult.urls().getOrDefault(reading.database(), "")));
         ObjectNode transactions = root.putObject("transactions");
-        transactions.put("total", result.evidence().words().size());
-        result.statuses().forEach(transactions::put);
+        transactions.put("total", auditResult.evidence().statuses().size());
+        auditResult.statuses().forEach(transactions::put);
         var findings = root.putArray("findings");
-        result.findings().forEach(finding -> describe(findings.addObject(), finding));
+        auditResult.findings().forEach(finding -> describe(findings.addObject(), finding));
         return root;
     }
 
@@ -67,8 +67,8 @@ final class JsonReport {
             case MySqlServerReading server -> node.put("fsync", server.flushesLog());
         }
         node.put("fenceRows", reading.fence().size());
-        node.put("cutShort", reading.cutShort());
-        node.put("preparedCutShort", reading.preparedCutShort());
+        node.put("cutShort", reading.truncated());
+        node.put("preparedCutShort", reading.preparedTruncated());
     }
 
     private static void describe(ObjectNode node, Finding finding) {
@@ -94,8 +94,8 @@ final class JsonReport {
         if (!finding.next().isEmpty()) {
             node.put("next", finding.next());
         }
-        if (!finding.words().command().isEmpty()) {
-            finding.words().command().forEach(node.putArray("command")::add);
+        if (!finding.description().command().isEmpty()) {
+            finding.description().command().forEach(node.putArray("command")::add);
         }
     }
 

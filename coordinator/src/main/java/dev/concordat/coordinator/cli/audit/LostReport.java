@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.Evidence;
-import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
-import dev.concordat.coordinator.cli.audit.judgement.Loss;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.audit.rules.Evidence;
+import dev.concordat.coordinator.cli.audit.rules.FenceRow;
+import dev.concordat.coordinator.cli.audit.rules.LostDecision;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.protocol.TransactionId;
 import java.time.Instant;
@@ -26,28 +26,28 @@ final class LostReport {
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
     private final Evidence evidence;
-    private final @Nullable Instant until;
+    private final @Nullable Instant lostUntil;
     private final Map<String, String> urls;
-    private final List<Loss> losses;
+    private final List<LostDecision> losses;
     private final List<String> gaps;
 
     /**
      * Creates the report.
      *
-     * @param until null if the cluster was never restored
+     * @param lostUntil null if the cluster was never restored
      * @param urls the database URLs, in a form that is safe to print
      * @param listed the branch lists from the initiators' logs
      */
     LostReport(
             Evidence evidence,
-            @Nullable Instant until,
+            @Nullable Instant lostUntil,
             Map<String, String> urls,
             Map<TransactionId, Set<String>> listed) {
         this.evidence = evidence;
-        this.until = until;
+        this.lostUntil = lostUntil;
         this.urls = urls;
-        this.losses = Loss.of(evidence).stream()
-                .map(loss -> loss.withListed(listed.get(loss.transaction())))
+        this.losses = LostDecision.of(evidence).stream()
+                .map(lostDecision -> lostDecision.withListed(listed.get(lostDecision.transaction())))
                 .toList();
         this.gaps = evidence.databases().stream()
                 .flatMap(reading -> reading.gaps().stream())
@@ -66,23 +66,23 @@ final class LostReport {
     }
 
     private String lossesText() {
-        if (until == null) {
+        if (lostUntil == null) {
             return "The cluster was never restored from a backup: nothing is lost.\n";
         }
-        String start = "The cluster was restored. For transactions created up to " + until
+        String intro = "The cluster was restored. For transactions created up to " + lostUntil
                 + " that are not in the backup, no outcome is presumed. ";
         if (losses.isEmpty()) {
-            return Paragraph.of(start + "None of them is prepared in " + databases() + ".", "");
+            return Paragraph.of(intro + "None of them is prepared in " + databases() + ".", "");
         }
         StringBuilder text = new StringBuilder(Paragraph.of(
-                start
+                intro
                         + "These are still prepared, and hold their locks until you commit or roll them back. A"
                         + " fence row in any database determines the outcome, so this report is valid only if every"
                         + " participant's database is among " + databases()
                         + ". It also needs the logs of all initiators as --log:"
                         + " only their 'left out' lines show the branches that a commit excluded, such as those of lost calls.",
                 ""));
-        losses.forEach(loss -> text.append("\n").append(text(loss)));
+        losses.forEach(lostDecision -> text.append("\n").append(text(lostDecision)));
         return text.toString();
     }
 
@@ -90,14 +90,14 @@ final class LostReport {
         return String.join(", ", urls.keySet());
     }
 
-    private static String text(Loss loss) {
-        String meaning =
-                switch (loss.outcome()) {
+    private static String text(LostDecision lostDecision) {
+        String explanation =
+                switch (lostDecision.outcome()) {
                     case COMMITTED ->
-                        "was COMMITTED: " + rows(loss, true)
+                        "was COMMITTED: " + rows(lostDecision, true)
                                 + ". Commit the rest, except for branches that were left out.";
                     case ABORTED ->
-                        "was ABORTED: " + rows(loss, false) + ", and none is committed. Roll back the rest.";
+                        "was ABORTED: " + rows(lostDecision, false) + ", and none is committed. Roll back the rest.";
                     case OPEN ->
                         "took effect NOWHERE. Check what the initiator returned to its caller. If it reported a"
                                 + " commit, commit all branches that were not left out. Otherwise roll all of them back."
@@ -107,8 +107,8 @@ final class LostReport {
                                 + " may have been purged. Check the data of every participant and the initiator's log,"
                                 + " then commit or roll back to match.";
                 };
-        StringBuilder text = new StringBuilder(Paragraph.of("transaction " + loss.transaction() + " " + meaning, ""));
-        for (PreparedBranch branch : loss.prepared()) {
+        StringBuilder text = new StringBuilder(Paragraph.of("transaction " + lostDecision.transaction() + " " + explanation, ""));
+        for (PreparedBranch branch : lostDecision.prepared()) {
             text.append("  in ")
                     .append(branch.database())
                     .append(", branch ")
@@ -117,26 +117,26 @@ final class LostReport {
                     .append(branch.name().participant())
                     .append(", prepared ")
                     .append(branch.age().toSeconds())
-                    .append(loss.isLeftOut(branch) ? " s ago, left out:\n" : " s ago:\n");
-            statements(loss, branch).values().forEach(sql -> text.append(sql.indent(4)));
+                    .append(lostDecision.isLeftOut(branch) ? " s ago, left out:\n" : " s ago:\n");
+            statements(lostDecision, branch).values().forEach(sql -> text.append(sql.indent(4)));
         }
         return text.toString();
     }
 
     /** Returns the SQL of each action that the evidence permits. */
-    private static Map<String, String> statements(Loss loss, PreparedBranch branch) {
+    private static Map<String, String> statements(LostDecision lostDecision, PreparedBranch branch) {
         Map<String, String> statements = new LinkedHashMap<>();
-        if (!loss.isLeftOut(branch) && loss.outcome() != Loss.Outcome.ABORTED) {
-            statements.put("commit", Loss.statement(branch, true));
+        if (!lostDecision.isLeftOut(branch) && lostDecision.outcome() != LostDecision.Outcome.ABORTED) {
+            statements.put("commit", LostDecision.statement(branch, true));
         }
-        if (loss.isLeftOut(branch) || loss.outcome() != Loss.Outcome.COMMITTED) {
-            statements.put("rollback", Loss.statement(branch, false));
+        if (lostDecision.isLeftOut(branch) || lostDecision.outcome() != LostDecision.Outcome.COMMITTED) {
+            statements.put("rollback", LostDecision.statement(branch, false));
         }
         return statements;
     }
 
-    private static String rows(Loss loss, boolean work) {
-        return loss.evidence().stream()
+    private static String rows(LostDecision lostDecision, boolean work) {
+        return lostDecision.evidence().stream()
                 .filter(row -> row.isWork() == work)
                 .map(row ->
                         "branch " + row.name().branch() + " of " + row.name().participant() + " is "
@@ -147,20 +147,20 @@ final class LostReport {
     String json() {
         ObjectNode root = JSON.createObjectNode();
         root.put("cluster", evidence.cluster());
-        if (until != null) {
-            root.put("lostUntil", until.toString());
+        if (lostUntil != null) {
+            root.put("lostUntil", lostUntil.toString());
         }
         gaps.forEach(root.putArray("incomplete")::add);
         var transactions = root.putArray("transactions");
-        losses.forEach(loss -> describe(transactions.addObject(), loss));
+        losses.forEach(lostDecision -> describe(transactions.addObject(), lostDecision));
         return JSON.writeValueAsString(root);
     }
 
-    private void describe(ObjectNode node, Loss loss) {
-        node.put("transaction", loss.transaction().value());
-        node.put("outcome", loss.outcome().name().toLowerCase(Locale.ROOT));
+    private void describe(ObjectNode node, LostDecision lostDecision) {
+        node.put("transaction", lostDecision.transaction().value());
+        node.put("outcome", lostDecision.outcome().name().toLowerCase(Locale.ROOT));
         var rows = node.putArray("evidence");
-        for (FenceRow row : loss.evidence()) {
+        for (FenceRow row : lostDecision.evidence()) {
             rows.addObject()
                     .put("database", row.database())
                     .put("branch", row.name().branch().value())
@@ -168,14 +168,14 @@ final class LostReport {
                     .put("kind", row.isWork() ? "work" : "tombstone");
         }
         var prepared = node.putArray("prepared");
-        for (PreparedBranch branch : loss.prepared()) {
+        for (PreparedBranch branch : lostDecision.prepared()) {
             ObjectNode item = prepared.addObject()
                     .put("database", branch.database())
                     .put("url", urls.getOrDefault(branch.database(), ""))
                     .put("branch", branch.name().branch().value())
                     .put("participant", branch.name().participant().value())
                     .put("ageSeconds", branch.age().toSeconds())
-                    .put("leftOut", loss.isLeftOut(branch));
+                    .put("leftOut", lostDecision.isLeftOut(branch));
             if (branch.messages() != null) {
                 item.put("messages", branch.messages().count());
             } else if (branch.tcc() != null) {
@@ -183,7 +183,7 @@ final class LostReport {
             } else {
                 item.put("gid", branch.gid());
             }
-            statements(loss, branch).forEach(item::put);
+            statements(lostDecision, branch).forEach(item::put);
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.BranchName;
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.MySqlServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.audit.rules.BranchName;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.MySqlServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.internal.XaNames;
@@ -68,7 +68,7 @@ final class MySqlReader implements ProductReader {
     }
 
     @Override
-    public void limitStatements(Connection connection) throws SQLException {
+    public void setStatementTimeout(Connection connection) throws SQLException {
         boolean isMariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
         try (Statement statement = connection.createStatement()) {
             statement.execute(
@@ -78,14 +78,14 @@ final class MySqlReader implements ProductReader {
 
     @Override
     public boolean isStandby(Connection connection) throws SQLException {
-        return ProductReader.flag(
+        return ProductReader.queryBoolean(
                 connection,
                 "select concat(@@read_only) not in ('0', 'OFF') or concat(@@innodb_read_only) not in ('0', 'OFF')");
     }
 
     /** An XID holds only hashes of its owner and no time. The branch's fence row has them, and can be read uncommitted. */
     @Override
-    public Prepared prepared(Connection connection, String database, int limit) throws SQLException {
+    public PreparedList prepared(Connection connection, String database, int limit) throws SQLException {
         List<PreparedBranch> prepared = new ArrayList<>();
         if (hasFence(connection)) {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
@@ -95,7 +95,7 @@ final class MySqlReader implements ProductReader {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         }
         prepared.sort(Comparator.comparing(PreparedBranch::age).reversed());
-        return new Prepared(prepared.stream().limit(limit).toList(), List.of(), prepared.size() > limit);
+        return new PreparedList(prepared.stream().limit(limit).toList(), List.of(), prepared.size() > limit);
     }
 
     private static List<Xid> recover(Connection connection) throws SQLException {
@@ -173,7 +173,7 @@ final class MySqlReader implements ProductReader {
 
     private static boolean exists(Connection connection, String table) throws SQLException {
         try {
-            return ProductReader.flag(connection, "select count(*) = 0 from " + table + " where 1 = 0");
+            return ProductReader.queryBoolean(connection, "select count(*) = 0 from " + table + " where 1 = 0");
         } catch (SQLException e) {
             if (e.getErrorCode() == NO_SUCH_TABLE) {
                 return false;

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.BranchName;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.BranchName;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param cluster the audited cluster, which is assumed for the rows of older starters that name none
  */
-record OutboxReader(String database, DatabaseUrl url, String cluster, ReadBounds bounds) {
+record OutboxReader(String database, DatabaseUrl url, String cluster, ReadLimits limits) {
 
     private static final Pattern KEY = Pattern.compile("([^/]+)/([^@]+)(?:@(.+))?");
 
@@ -32,10 +32,10 @@ record OutboxReader(String database, DatabaseUrl url, String cluster, ReadBounds
     /** Adds the branches up to the limit, and returns whether there are more. */
     boolean read(Connection connection, List<PreparedBranch> found) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(query())) {
-            statement.setInt(1, bounds.prepared() + 1);
+            statement.setInt(1, limits.prepared() + 1);
             try (ResultSet row = statement.executeQuery()) {
                 for (int read = 0; row.next(); read++) {
-                    if (read == bounds.prepared()) {
+                    if (read == limits.prepared()) {
                         return true;
                     }
                     found.add(branch(row));
@@ -44,7 +44,7 @@ record OutboxReader(String database, DatabaseUrl url, String cluster, ReadBounds
             }
         } catch (IllegalArgumentException malformed) {
             throw new ClientFailure(
-                    "concordat_outbox of " + url.shown() + " holds a row that no participant writes: "
+                    "concordat_outbox of " + url.redacted() + " holds a row that no participant writes: "
                             + malformed.getMessage(),
                     "Find out who wrote it");
         }

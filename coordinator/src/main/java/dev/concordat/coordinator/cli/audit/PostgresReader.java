@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -72,7 +72,7 @@ final class PostgresReader implements ProductReader {
     }
 
     @Override
-    public void limitStatements(Connection connection) throws SQLException {
+    public void setStatementTimeout(Connection connection) throws SQLException {
         // The driver streams results only inside a transaction.
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
@@ -82,11 +82,11 @@ final class PostgresReader implements ProductReader {
 
     @Override
     public boolean isStandby(Connection connection) throws SQLException {
-        return ProductReader.flag(connection, "select pg_is_in_recovery()");
+        return ProductReader.queryBoolean(connection, "select pg_is_in_recovery()");
     }
 
     @Override
-    public Prepared prepared(Connection connection, String database, int limit) throws SQLException {
+    public PreparedList prepared(Connection connection, String database, int limit) throws SQLException {
         List<PreparedBranch> prepared = new ArrayList<>();
         List<String> unreadable = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(PREPARED)) {
@@ -95,7 +95,7 @@ final class PostgresReader implements ProductReader {
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
                     if (prepared.size() + unreadable.size() == limit) {
-                        return new Prepared(prepared, unreadable, true);
+                        return new PreparedList(prepared, unreadable, true);
                     }
                     String gid = row.getString("gid");
                     String[] tables = (String[]) row.getArray("tables").getArray();
@@ -106,7 +106,7 @@ final class PostgresReader implements ProductReader {
                                     Arrays.stream(tables).limit(MAX_TABLES).toList())
                             .ifPresentOrElse(prepared::add, () -> unreadable.add(gid));
                 }
-                return new Prepared(prepared, unreadable, false);
+                return new PreparedList(prepared, unreadable, false);
             }
         }
     }
@@ -131,15 +131,15 @@ final class PostgresReader implements ProductReader {
 
     @Override
     public boolean hasFence(Connection connection) throws SQLException {
-        return ProductReader.flag(connection, "select to_regclass('concordat_fence') is not null");
+        return ProductReader.queryBoolean(connection, "select to_regclass('concordat_fence') is not null");
     }
 
     @Override
     public DatabaseReading.TableAccess access(Connection connection, String table) throws SQLException {
-        if (ProductReader.flag(connection, "select to_regclass('" + table + "') is null")) {
+        if (ProductReader.queryBoolean(connection, "select to_regclass('" + table + "') is null")) {
             return DatabaseReading.TableAccess.ABSENT;
         }
-        return ProductReader.flag(connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
+        return ProductReader.queryBoolean(connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
                 ? DatabaseReading.TableAccess.READ
                 : DatabaseReading.TableAccess.UNREADABLE;
     }

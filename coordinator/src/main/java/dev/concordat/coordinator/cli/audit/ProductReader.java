@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,21 +19,21 @@ interface ProductReader {
      * The prepared transactions of one database.
      *
      * @param unreadable names that have Concordat's prefix but not its format
-     * @param cutShort whether there are more than were read
+     * @param truncated whether there are more than were read
      */
-    record Prepared(List<PreparedBranch> branches, List<String> unreadable, boolean cutShort) {}
+    record PreparedList(List<PreparedBranch> branches, List<String> unreadable, boolean truncated) {}
 
     /** Opens a connection, with limits on the time to connect. */
     Connection connect(DatabaseUrl url, @Nullable String user, Secrets secrets) throws SQLException;
 
     /** Limits the time of the connection's statements to 30 s. */
-    void limitStatements(Connection connection) throws SQLException;
+    void setStatementTimeout(Connection connection) throws SQLException;
 
     /** Whether the server is a standby or replica, which does not list all prepared transactions. */
     boolean isStandby(Connection connection) throws SQLException;
 
     /** Reads the oldest prepared transactions, up to the limit. */
-    Prepared prepared(Connection connection, String database, int limit) throws SQLException;
+    PreparedList prepared(Connection connection, String database, int limit) throws SQLException;
 
     ServerReading server(Connection connection) throws SQLException;
 
@@ -60,7 +60,7 @@ interface ProductReader {
     Optional<String> remedy(SQLException e);
 
     /** Returns the one boolean that a query selects. */
-    static boolean flag(Connection connection, String sql) throws SQLException {
+    static boolean queryBoolean(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             return row.next() && row.getBoolean(1);

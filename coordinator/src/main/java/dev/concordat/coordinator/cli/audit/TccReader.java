@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.BranchName;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.BranchName;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Reads the open TCC branches of one database. Closed ones have a fence row like any other branch. */
-record TccReader(String database, DatabaseUrl url, ReadBounds bounds) {
+record TccReader(String database, DatabaseUrl url, ReadLimits limits) {
 
     private String query() {
         return """
@@ -24,10 +24,10 @@ record TccReader(String database, DatabaseUrl url, ReadBounds bounds) {
     /** Adds the open branches up to the limit, and returns whether there are more. */
     boolean read(Connection connection, List<PreparedBranch> found) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(query())) {
-            statement.setInt(1, bounds.prepared() + 1);
+            statement.setInt(1, limits.prepared() + 1);
             try (ResultSet row = statement.executeQuery()) {
                 for (int read = 0; row.next(); read++) {
-                    if (read == bounds.prepared()) {
+                    if (read == limits.prepared()) {
                         return true;
                     }
                     found.add(branch(row));
@@ -36,7 +36,7 @@ record TccReader(String database, DatabaseUrl url, ReadBounds bounds) {
             }
         } catch (IllegalArgumentException malformed) {
             throw new ClientFailure(
-                    "concordat_tcc of " + url.shown() + " holds a row that no participant writes: "
+                    "concordat_tcc of " + url.redacted() + " holds a row that no participant writes: "
                             + malformed.getMessage(),
                     "Find out who wrote it");
         }

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.cli.audit;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Finding;
-import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.Severity;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Finding;
+import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.Severity;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.Printable;
@@ -20,17 +20,17 @@ import java.util.stream.Collectors;
 final class TextReport {
 
     /** The number of transactions listed per group: enough to check whether a particular one is among them. */
-    private static final int SHOWN = 10;
+    private static final int MAX_SHOWN = 10;
 
     private TextReport() {}
 
-    static String of(Result result) {
+    static String of(AuditResult auditResult) {
         StringBuilder text =
-                new StringBuilder("cluster " + Printable.of(result.evidence().cluster()) + ", "
-                        + result.evidence().at().truncatedTo(ChronoUnit.SECONDS) + "\n\n");
+                new StringBuilder("cluster " + Printable.of(auditResult.evidence().cluster()) + ", "
+                        + auditResult.evidence().at().truncatedTo(ChronoUnit.SECONDS) + "\n\n");
         String row = "%-20s %9s %8s %14s %11s%n";
         text.append(row.formatted("database", "prepared", "oldest", "slots in use", "fence rows"));
-        result.databases()
+        auditResult.databases()
                 .forEach(reading -> text.append(row.formatted(
                         Printable.of(reading.database()),
                         reading.prepared().size(),
@@ -38,16 +38,16 @@ final class TextReport {
                         reading.server() instanceof PostgresServerReading server
                                 ? server.used() + " of " + server.slots()
                                 : "no limit",
-                        reading.fence().size() + (reading.cutShort() ? "+" : ""))));
-        text.append("\n").append(transactions(result)).append("\n");
-        Instant purgedBefore = result.evidence().purge().before();
+                        reading.fence().size() + (reading.truncated() ? "+" : ""))));
+        text.append("\n").append(transactions(auditResult)).append("\n");
+        Instant purgedBefore = auditResult.evidence().purge().before();
         if (purgedBefore != null) {
             text.append("rows of forgotten transactions before ")
                     .append(purgedBefore.truncatedTo(ChronoUnit.SECONDS))
                     .append(" may have been purged\n");
         }
-        Group.of(result.findings()).forEach(group -> text.append("\n").append(paragraph(group, result.invocation())));
-        return text.append("\n").append(summary(result)).append("\n").toString();
+        FindingGroup.of(auditResult.findings()).forEach(findingGroup -> text.append("\n").append(paragraph(findingGroup, auditResult.invocation())));
+        return text.append("\n").append(summary(auditResult)).append("\n").toString();
     }
 
     private static String oldest(DatabaseReading reading) {
@@ -58,51 +58,51 @@ final class TextReport {
                 .orElse("-");
     }
 
-    private static String transactions(Result result) {
-        if (result.evidence().words().isEmpty()) {
+    private static String transactions(AuditResult auditResult) {
+        if (auditResult.evidence().statuses().isEmpty()) {
             return "no transactions";
         }
-        return result.evidence().words().size() + " transactions: "
-                + result.statuses().entrySet().stream()
+        return auditResult.evidence().statuses().size() + " transactions: "
+                + auditResult.statuses().entrySet().stream()
                         .map(entry -> entry.getValue() + " " + Printable.of(entry.getKey()))
                         .collect(Collectors.joining(", "));
     }
 
-    private static String paragraph(Group group, Invocation invocation) {
-        Finding finding = group.oldest();
+    private static String paragraph(FindingGroup findingGroup, Invocation invocation) {
+        Finding finding = findingGroup.oldest();
         Finding.Subject subject = finding.subject();
-        int number = group.findings().size();
-        String where = (number > 1 ? "  " + number + " branches" : named(subject))
+        int count = findingGroup.findings().size();
+        String location = (count > 1 ? "  " + count + " branches" : identifiers(subject))
                 + (subject.participant() == null ? "" : "  " + subject.participant())
                 + (subject.database() == null ? "" : "  in " + subject.database())
-                + (finding.age() == null ? "" : (number > 1 ? "  for up to " : "  for ") + seconds(finding.age()));
+                + (finding.age() == null ? "" : (count > 1 ? "  for up to " : "  for ") + seconds(finding.age()));
         String next = finding.next().isEmpty() ? "" : Paragraph.of("Next: " + finding.next(), "  ");
-        String command = finding.words().command().isEmpty()
+        String command = finding.description().command().isEmpty()
                 ? ""
-                : "    " + invocation.of(finding.words().command()) + "\n";
+                : "    " + invocation.commandLine(finding.description().command()) + "\n";
         return finding.severity().wireName().toUpperCase(Locale.ROOT) + "  "
-                + subject.rule().wireName() + Printable.of(where) + "\n"
+                + subject.rule().wireName() + Printable.of(location) + "\n"
                 + Paragraph.of(
-                        (number > 1 ? "The first," + named(subject).replace("  ", " ") + ": " : "") + finding.text(),
+                        (count > 1 ? "The first," + identifiers(subject).replace("  ", " ") + ": " : "") + finding.text(),
                         "  ")
-                + next + command + others(group);
+                + next + command + others(findingGroup);
     }
 
-    private static String named(Finding.Subject subject) {
+    private static String identifiers(Finding.Subject subject) {
         return (subject.transaction() == null ? "" : "  transaction " + subject.transaction())
                 + (subject.branch() == null ? "" : " branch " + subject.branch());
     }
 
-    private static String others(Group group) {
-        List<Finding> others = group.others();
+    private static String others(FindingGroup findingGroup) {
+        List<Finding> others = findingGroup.others();
         if (others.isEmpty()) {
             return "";
         }
-        String more = others.size() > SHOWN ? " and " + (others.size() - SHOWN) + " more, which --json lists" : "";
+        String more = others.size() > MAX_SHOWN ? " and " + (others.size() - MAX_SHOWN) + " more, which --json lists" : "";
         return Paragraph.of(
                 "The others: "
                         + others.stream()
-                                .limit(SHOWN)
+                                .limit(MAX_SHOWN)
                                 .map(finding -> finding.subject().transaction() + " "
                                         + finding.subject().branch())
                                 .collect(Collectors.joining(", "))
@@ -110,11 +110,11 @@ final class TextReport {
                 "  ");
     }
 
-    private static String summary(Result result) {
-        String counts = "violations: " + result.count(Severity.VIOLATION) + ", warnings: "
-                + result.count(Severity.WARNING) + ", in doubt for less than " + seconds(Finding.LONG) + ": "
-                + result.count(Severity.IN_DOUBT) + ", notes: " + result.count(Severity.NOTE);
-        return switch (result.verdict()) {
+    private static String summary(AuditResult auditResult) {
+        String counts = "violations: " + auditResult.count(Severity.VIOLATION) + ", warnings: "
+                + auditResult.count(Severity.WARNING) + ", in doubt for less than " + seconds(Finding.OVERDUE_AFTER) + ": "
+                + auditResult.count(Severity.IN_DOUBT) + ", notes: " + auditResult.count(Severity.NOTE);
+        return switch (auditResult.verdict()) {
             case CLEAN -> "Nothing is wrong: " + counts;
             case WARNINGS -> "Needs attention: " + counts;
             case VIOLATIONS -> "Something is broken: " + counts;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Parses and classifies the coordinator URLs of the {@code --coordinator} option. */
 public final class CoordinatorUrls {
 
-    private static final Pattern FORM = Pattern.compile("https?://[^/?#@\\s]+/?");
+    private static final Pattern URL_PATTERN = Pattern.compile("https?://[^/?#@\\s]+/?");
 
     private CoordinatorUrls() {}
 
@@ -19,18 +19,18 @@ public final class CoordinatorUrls {
      *
      * @throws ClientFailure if an entry is not a coordinator URL; the message omits any password in it
      */
-    public static List<URI> parse(List<String> given) {
-        List<URI> found = new ArrayList<>();
-        for (String list : given) {
+    public static List<URI> parse(List<String> values) {
+        List<URI> urls = new ArrayList<>();
+        for (String list : values) {
             for (String url : list.replaceFirst("[,\\s]+$", "").split(",", -1)) {
-                found.add(parse(url.strip()));
+                urls.add(parse(url.strip()));
             }
         }
-        return found;
+        return urls;
     }
 
     private static URI parse(String url) {
-        if (FORM.matcher(url).matches()) {
+        if (URL_PATTERN.matcher(url).matches()) {
             try {
                 URI uri = URI.create(url);
                 if (uri.getHost() != null) {
@@ -46,7 +46,7 @@ public final class CoordinatorUrls {
     }
 
     /** Returns the URLs whose traffic crosses the network unencrypted. */
-    public static List<URI> inTheOpen(List<URI> urls) {
+    public static List<URI> unencrypted(List<URI> urls) {
         return urls.stream()
                 .filter(url -> url.getScheme().equals("http") && !isLoopback(url))
                 .toList();

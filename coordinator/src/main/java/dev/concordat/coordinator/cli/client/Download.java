@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 final class Download {
 
     private static final int BUFFER_BYTES = 64 * 1024;
-    private static final long LOOK_MILLIS = 500;
-    private static final int LOOKS_IN_VAIN = 60;
+    private static final long POLL_MILLIS = 500;
+    private static final int MAX_IDLE_POLLS = 60;
 
     private final InputStream from;
     private final Path to;
@@ -30,17 +30,17 @@ final class Download {
 
     /** Runs the download and returns the number of bytes copied. */
     long run(LongConsumer progress) throws IOException {
-        FutureTask<Long> copying = new FutureTask<>(this::copy);
-        Thread.ofVirtual().name("download").start(copying);
-        long before = 0;
-        for (int inVain = 0; inVain < LOOKS_IN_VAIN; inVain++) {
+        FutureTask<Long> task = new FutureTask<>(this::copy);
+        Thread.ofVirtual().name("download").start(task);
+        long previousBytes = 0;
+        for (int idlePolls = 0; idlePolls < MAX_IDLE_POLLS; idlePolls++) {
             try {
-                return copying.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException underWay) {
-                long now = copied.get();
-                inVain = now > before ? 0 : inVain;
-                before = now;
-                progress.accept(now);
+                return task.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException stillRunning) {
+                long currentBytes = copied.get();
+                idlePolls = currentBytes > previousBytes ? 0 : idlePolls;
+                previousBytes = currentBytes;
+                progress.accept(currentBytes);
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
             } catch (InterruptedException e) {

@@ -13,20 +13,20 @@ import java.util.stream.Stream;
  */
 public record Invocation(String jar, List<URI> coordinators) {
 
-    private static final String USUAL = "concordat-coordinator.jar";
+    private static final String DEFAULT_JAR = "concordat-coordinator.jar";
 
     public Invocation {
         coordinators = List.copyOf(coordinators);
     }
 
     /** Returns the invocation of this process. */
-    public static Invocation here(List<URI> coordinators) {
+    public static Invocation current(List<URI> coordinators) {
         String path = System.getProperty("java.class.path", "");
-        return new Invocation(path.endsWith(".jar") && !path.contains(":") ? path : USUAL, coordinators);
+        return new Invocation(path.endsWith(".jar") && !path.contains(":") ? path : DEFAULT_JAR, coordinators);
     }
 
     /** Returns the complete command line, quoted for a shell. */
-    public String of(List<String> words) {
+    public String commandLine(List<String> arguments) {
         Stream<String> start = Stream.of("java", "-jar", jar);
         Stream<String> end = coordinators.isEmpty()
                 ? Stream.of()
@@ -34,13 +34,13 @@ public record Invocation(String jar, List<URI> coordinators) {
                         + coordinators.stream()
                                 .map(url -> url.toString().replaceAll("/$", ""))
                                 .collect(Collectors.joining(",")));
-        return Stream.of(start, words.stream(), end)
+        return Stream.of(start, arguments.stream(), end)
                 .flatMap(part -> part)
                 .map(Invocation::quoted)
                 .collect(Collectors.joining(" "));
     }
 
-    private static String quoted(String word) {
-        return word.matches("[\\p{L}\\p{N}@%+=:,./_\\[\\]…-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    private static String quoted(String argument) {
+        return argument.matches("[\\p{L}\\p{N}@%+=:,./_\\[\\]…-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

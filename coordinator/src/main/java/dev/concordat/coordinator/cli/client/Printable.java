@@ -9,7 +9,7 @@ public final class Printable {
     public static String of(String text) {
         StringBuilder safe = new StringBuilder(text.length());
         text.codePoints().forEach(character -> {
-            if (isHarmless(character)) {
+            if (isPrintable(character)) {
                 safe.appendCodePoint(character);
             } else {
                 safe.append("\\u{").append(Integer.toHexString(character)).append('}');
@@ -18,7 +18,7 @@ public final class Printable {
         return safe.toString();
     }
 
-    private static boolean isHarmless(int character) {
+    private static boolean isPrintable(int character) {
         return switch (Character.getType(character)) {
             case Character.CONTROL,
                     Character.FORMAT,

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.cli.client;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -46,8 +46,8 @@ public record Secrets(
             return of(environment);
         }
         String token;
-        try (InputStream file = Files.newInputStream(Path.of(TypedText.path(tokenFile)))) {
-            token = TypedText.trim(TypedText.decode(file.readNBytes(MAX_FILE_BYTES))
+        try (InputStream file = Files.newInputStream(Path.of(UserInput.path(tokenFile)))) {
+            token = UserInput.trim(UserInput.decode(file.readNBytes(MAX_FILE_BYTES))
                     .lines()
                     .findFirst()
                     .orElse(""));
@@ -62,8 +62,8 @@ public record Secrets(
                     "The first line of " + tokenFile + " is no token",
                     "It must have visible ASCII characters only, as tokens of concordat.security have");
         }
-        Secrets others = of(environment);
-        return new Secrets(token, others.password(), others.mySqlPassword());
+        Secrets fromEnvironment = of(environment);
+        return new Secrets(token, fromEnvironment.password(), fromEnvironment.mySqlPassword());
     }
 
     /**
@@ -73,7 +73,7 @@ public record Secrets(
      * @throws ClientFailure if a secret has invalid characters, such as control characters; the message omits the value
      */
     public static Secrets of(Map<String, String> environment) {
-        String token = given(TypedText.trim(environment.getOrDefault(TOKEN, "")));
+        String token = emptyToNull(UserInput.trim(environment.getOrDefault(TOKEN, "")));
         if (token != null && !VISIBLE.matcher(token).matches()) {
             throw malformed(TOKEN, "visible ASCII characters only, as every token has");
         }
@@ -81,20 +81,20 @@ public record Secrets(
     }
 
     private static @Nullable String password(Map<String, String> environment, String name) {
-        String password = given(environment.getOrDefault(name, ""));
+        String password = emptyToNull(environment.getOrDefault(name, ""));
         if (password != null && CONTROL.matcher(password).find()) {
             throw malformed(name, "no control characters");
         }
         return password;
     }
 
-    private static @Nullable String given(String value) {
+    private static @Nullable String emptyToNull(String value) {
         return value.isEmpty() ? null : value;
     }
 
-    private static ClientFailure malformed(String name, String form) {
+    private static ClientFailure malformed(String name, String requirement) {
         return new ClientFailure(
-                "The value of " + name + " in the environment cannot be used; it must have " + form,
+                "The value of " + name + " in the environment cannot be used; it must have " + requirement,
                 "If it was read from a file, check for a trailing line break");
     }
 

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads transactions from the coordinators for the commands. It throws the exceptions of {@link Coordinators}.
+ * Reads transactions from the coordinators for the commands. It throws the exceptions of {@link ClusterClient}.
  * Thread-safe.
  */
 public final class TransactionReader {
@@ -24,35 +24,35 @@ public final class TransactionReader {
     static final int MAX_COMMITTED = 100_000;
 
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
-    private final Coordinators coordinators;
+    private final ClusterClient clusterClient;
 
-    public TransactionReader(Coordinators coordinators) {
-        this.coordinators = coordinators;
+    public TransactionReader(ClusterClient clusterClient) {
+        this.clusterClient = clusterClient;
     }
 
     /**
      * The listed transactions.
      *
-     * @param cutShort whether the list was truncated
+     * @param truncated whether the list was truncated
      */
-    public record Listing(List<TransactionView> views, boolean cutShort) {
+    public record TransactionListing(List<TransactionView> views, boolean truncated) {
 
-        public static final Listing NONE = new Listing(List.of(), false);
+        public static final TransactionListing NONE = new TransactionListing(List.of(), false);
 
-        public Listing {
+        public TransactionListing {
             views = List.copyOf(views);
         }
     }
 
     /** Returns a transaction, or a problem if it is unknown or forgotten. */
-    public Answer transaction(TransactionId transaction) {
-        Answer answer = coordinators.get("v1/transactions/" + transaction, "transaction");
-        if (!answer.isProblem() && !view(answer.body()).transaction().equals(transaction.value())) {
+    public CoordinatorResponse transaction(TransactionId transaction) {
+        CoordinatorResponse response = clusterClient.get("v1/transactions/" + transaction, "transaction");
+        if (!response.isProblem() && !view(response.body()).transaction().equals(transaction.value())) {
             throw unreadable(transaction.value());
         }
-        return answer;
+        return response;
     }
 
     /**
@@ -62,32 +62,32 @@ public final class TransactionReader {
      *
      * @param since the earliest creation time of the committed transactions to read
      */
-    public Listing decided(Instant since) {
+    public TransactionListing decided(Instant since) {
         List<TransactionView> found = new ArrayList<>();
-        boolean owed = owed(found);
-        boolean committed = list("status=committed", since, MAX_COMMITTED, found);
-        return new Listing(found, !(owed && committed));
+        boolean undeliveredComplete = undelivered(found);
+        boolean committedComplete = list("status=committed", since, MAX_COMMITTED, found);
+        return new TransactionListing(found, !(undeliveredComplete && committedComplete));
     }
 
     /** Lists the transactions that are decided but not complete. */
-    public Listing owed() {
+    public TransactionListing undelivered() {
         List<TransactionView> found = new ArrayList<>();
-        boolean whole = owed(found);
-        return new Listing(found, !whole);
+        boolean complete = undelivered(found);
+        return new TransactionListing(found, !complete);
     }
 
-    private boolean owed(List<TransactionView> found) {
+    private boolean undelivered(List<TransactionView> found) {
         boolean committing = list("status=committing", Instant.MIN, MAX_UNFINISHED, found);
         boolean aborting = list("status=aborting", Instant.MIN, MAX_UNFINISHED, found);
         return committing && aborting;
     }
 
     /** Adds the matching transactions to {@code found}, and returns whether the list is complete. */
-    private boolean list(String query, Instant since, int most, List<TransactionView> found) {
+    private boolean list(String query, Instant since, int limit, List<TransactionView> found) {
         String after = "";
-        for (int page = 0; page < most / PAGE; page++) {
-            JsonNode body = coordinators
-                    .get("v1/transactions?limit=" + PAGE + "&" + query + after, "items")
+        for (int page = 0; page < limit / PAGE_SIZE; page++) {
+            JsonNode body = clusterClient
+                    .get("v1/transactions?limit=" + PAGE_SIZE + "&" + query + after, "items")
                     .body();
             for (JsonNode item : body.path("items")) {
                 TransactionView view = view(item);

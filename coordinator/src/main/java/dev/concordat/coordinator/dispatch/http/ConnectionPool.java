@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionPool implements AutoCloseable {
 
-    private static final TimeValue IDLE = TimeValue.ofSeconds(10);
+    private static final TimeValue IDLE_TIMEOUT = TimeValue.ofSeconds(10);
     private static final TimeValue LIFETIME = TimeValue.ofMinutes(5);
-    private static final TimeValue TRUSTED_WITHOUT_A_LOOK = TimeValue.ofMilliseconds(500);
+    private static final TimeValue VALIDATE_AFTER_INACTIVITY = TimeValue.ofMilliseconds(500);
 
     private final CloseableHttpClient client;
-    private final ScheduledThreadPoolExecutor bounds;
+    private final ScheduledThreadPoolExecutor timeoutScheduler;
 
     ConnectionPool(String name, GatewaySettings settings, AllowedUrls allowed) {
         var connections = PoolingHttpClientConnectionManagerBuilder.create()
-                .setDnsResolver(new CheckedResolver(allowed))
+                .setDnsResolver(new AllowListDnsResolver(allowed))
                 .setTlsSocketStrategy(tls(settings))
                 .setPoolConcurrencyPolicy(PoolConcurrencyPolicy.STRICT)
                 .setMaxConnTotal(settings.maxConnections())
@@ -42,7 +42,7 @@ final class ConnectionPool implements AutoCloseable {
                 .setDefaultConnectionConfig(ConnectionConfig.custom()
                         .setConnectTimeout(Timeout.of(settings.connectTimeout()))
                         .setSocketTimeout(Timeout.of(settings.responseTimeout()))
-                        .setValidateAfterInactivity(TRUSTED_WITHOUT_A_LOOK)
+                        .setValidateAfterInactivity(VALIDATE_AFTER_INACTIVITY)
                         .setTimeToLive(LIFETIME)
                         .build())
                 .build();
@@ -54,11 +54,11 @@ final class ConnectionPool implements AutoCloseable {
                 .disableAuthCaching()
                 .disableContentCompression()
                 .setUserAgent("concordat-coordinator")
-                .evictIdleConnections(IDLE)
+                .evictIdleConnections(IDLE_TIMEOUT)
                 .build();
-        this.bounds = new ScheduledThreadPoolExecutor(
+        this.timeoutScheduler = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name(name + "-bounds").factory());
-        bounds.setRemoveOnCancelPolicy(true);
+        timeoutScheduler.setRemoveOnCancelPolicy(true);
     }
 
     /** Fetches the SSL context for each connection, so that certificates can be replaced. */
@@ -74,13 +74,13 @@ final class ConnectionPool implements AutoCloseable {
         return client;
     }
 
-    ScheduledFuture<?> schedule(Runnable action, Duration after) {
-        return bounds.schedule(action, after.toMillis(), TimeUnit.MILLISECONDS);
+    ScheduledFuture<?> schedule(Runnable action, Duration delay) {
+        return timeoutScheduler.schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void close() throws IOException {
-        bounds.shutdownNow();
+        timeoutScheduler.shutdownNow();
         client.close();
     }
 }

@@ -61,14 +61,14 @@ final class HttpGateway implements Gateway {
 
     @Override
     public CallResult post(Callback callback) {
-        String base = callback.base();
-        Duration within = callback.within();
-        String refusal = allowed.refusalOf(base);
+        String baseUrl = callback.baseUrl();
+        Duration timeout = callback.timeout();
+        String refusal = allowed.refusalOf(baseUrl);
         if (refusal != null) {
             return new CallResult.NotReached("its address may not be called: " + refusal);
         }
         HttpPost request = request(callback);
-        ScheduledFuture<?> bound = pool.schedule(request::cancel, within.plus(settings.connectTimeout()));
+        ScheduledFuture<?> timeoutTask = pool.schedule(request::cancel, timeout.plus(settings.connectTimeout()));
         try {
             return pool.client().execute(request, this::read);
         } catch (ConnectionRequestTimeoutException busy) {
@@ -77,22 +77,22 @@ final class HttpGateway implements Gateway {
             return new CallResult.Unusable(String.valueOf(oversize.getMessage()));
         } catch (UnknownHostException unresolved) {
             return new CallResult.NotReached("no address: " + unresolved.getMessage());
-        } catch (ConnectTimeoutException slow) {
+        } catch (ConnectTimeoutException e) {
             return new CallResult.NotReached("no connection within " + settings.connectTimeout());
         } catch (ConnectException | NoRouteToHostException refused) {
             return new CallResult.NotReached("no connection: " + refused.getMessage());
-        } catch (SSLHandshakeException | SSLPeerUnverifiedException distrust) {
+        } catch (SSLHandshakeException | SSLPeerUnverifiedException e) {
             return new CallResult.NotReached(
-                    "no connection by TLS: " + TlsFailure.reason(distrust, "concordat.participants.ssl-bundle"));
-        } catch (SocketTimeoutException silent) {
-            return new CallResult.NoAnswer("no answer within " + within);
-        } catch (IOException broken) {
+                    "no connection by TLS: " + TlsFailure.reason(e, "concordat.participants.ssl-bundle"));
+        } catch (SocketTimeoutException e) {
+            return new CallResult.NoAnswer("no answer within " + timeout);
+        } catch (IOException e) {
             return new CallResult.NoAnswer(
                     request.isCancelled()
-                            ? "no complete answer within " + within
-                            : "the connection broke: " + broken.getMessage() + cutOff(base, broken));
+                            ? "no complete answer within " + timeout
+                            : "the connection broke: " + e.getMessage() + tlsHint(baseUrl, e));
         } finally {
-            bound.cancel(false);
+            timeoutTask.cancel(false);
         }
     }
 
@@ -100,23 +100,23 @@ final class HttpGateway implements Gateway {
      * Returns a hint for the error, because a peer that rejects a certificate may close the connection before its
      * reason arrives.
      */
-    private static String cutOff(String base, IOException broken) {
-        return broken instanceof SocketException && base.startsWith("https:")
+    private static String tlsHint(String baseUrl, IOException e) {
+        return e instanceof SocketException && baseUrl.startsWith("https:")
                 ? "; if that is so each time, the participant refuses the certificate of this node"
                 : "";
     }
 
     private HttpPost request(Callback callback) {
-        String directory = callback.base().endsWith("/") ? callback.base() : callback.base() + "/";
-        HttpPost request = new HttpPost(directory + callback.verb().path());
-        Traces traces = new Traces(callback.traces());
+        String prefix = callback.baseUrl().endsWith("/") ? callback.baseUrl() : callback.baseUrl() + "/";
+        HttpPost request = new HttpPost(prefix + callback.verb().path());
+        TraceContexts traceContexts = new TraceContexts(callback.traces());
         List<BranchCall> calls = callback.branches().stream()
                 .map(key -> new BranchCall(
-                        key.transaction().value(), key.branch().value(), traces.besideTheHeader(key.transaction())))
+                        key.transaction().value(), key.branch().value(), traceContexts.forBranch(key.transaction())))
                 .toList();
         byte[] body = json.writeValueAsBytes(new CallbackRequest(settings.coordinator(), calls, callback.instance()));
-        if (traces.header() != null) {
-            request.setHeader(TraceParent.NAME, traces.header());
+        if (traceContexts.header() != null) {
+            request.setHeader(TraceParent.NAME, traceContexts.header());
         }
         request.setEntity(new ByteArrayEntity(body, ContentType.APPLICATION_JSON));
         request.setHeader(HttpHeaders.ACCEPT, ContentType.APPLICATION_JSON.getMimeType());
@@ -124,7 +124,7 @@ final class HttpGateway implements Gateway {
             request.setHeader(
                     HttpHeaders.AUTHORIZATION, "Bearer " + settings.token().get());
         }
-        Timeout timeout = Timeout.of(Math.max(1, callback.within().toMillis()), TimeUnit.MILLISECONDS);
+        Timeout timeout = Timeout.of(Math.max(1, callback.timeout().toMillis()), TimeUnit.MILLISECONDS);
         request.setConfig(RequestConfig.custom()
                 .setConnectionRequestTimeout(Timeout.of(settings.connectTimeout()))
                 .setResponseTimeout(timeout)
@@ -135,15 +135,15 @@ final class HttpGateway implements Gateway {
 
     private CallResult read(ClassicHttpResponse response) throws IOException {
         if (response.getCode() != OK) {
-            String why = "status " + response.getCode() + said(response.getEntity());
-            return isGatewayError(response.getCode()) ? new CallResult.NoAnswer(why) : new CallResult.Unusable(why);
+            String reason = "status " + response.getCode() + problemText(response.getEntity());
+            return isGatewayError(response.getCode()) ? new CallResult.NoAnswer(reason) : new CallResult.Unusable(reason);
         }
         HttpEntity entity = response.getEntity();
-        byte[] body = entity == null ? new byte[0] : bounded(entity);
+        byte[] body = entity == null ? new byte[0] : readLimited(entity);
         try {
             JsonNode results = json.readTree(body).path("results");
             return results.isArray()
-                    ? answered(results)
+                    ? parseResults(results)
                     : new CallResult.Unusable("the answer is not the JSON that was expected");
         } catch (JacksonException malformed) {
             return new CallResult.Unusable("the answer is not the JSON that was expected");
@@ -151,8 +151,8 @@ final class HttpGateway implements Gateway {
     }
 
     /** Reads the results field by field, because binding them to records takes three times as long. */
-    private static CallResult answered(JsonNode results) {
-        List<BranchResult> read = new ArrayList<>(results.size());
+    private static CallResult parseResults(JsonNode results) {
+        List<BranchResult> parsed = new ArrayList<>(results.size());
         for (JsonNode result : results) {
             String transaction = text(result, "transaction");
             String branch = text(result, "branch");
@@ -160,9 +160,9 @@ final class HttpGateway implements Gateway {
             if (transaction == null || branch == null || outcome == null) {
                 return new CallResult.Unusable("the answer has a result without transaction, branch or result");
             }
-            read.add(new BranchResult(transaction, branch, outcome, text(result, "detail")));
+            parsed.add(new BranchResult(transaction, branch, outcome, text(result, "detail")));
         }
-        return new CallResult.Answered(read);
+        return new CallResult.Answered(parsed);
     }
 
     private static @Nullable String text(JsonNode from, String field) {
@@ -170,16 +170,16 @@ final class HttpGateway implements Gateway {
         return value.isValueNode() && !value.isNull() ? value.asString() : null;
     }
 
-    private record Said(@Nullable String title, @Nullable String detail) {}
+    private record ProblemBody(@Nullable String title, @Nullable String detail) {}
 
     /** Returns a problem response's title and detail, to explain a failed delivery; empty if it has none. */
-    private String said(@Nullable HttpEntity entity) throws IOException {
+    private String problemText(@Nullable HttpEntity entity) throws IOException {
         if (entity == null || !String.valueOf(entity.getContentType()).startsWith("application/problem+json")) {
             return "";
         }
         try {
-            Said said = json.readValue(bounded(entity), Said.class);
-            return Stream.of(said.title(), said.detail())
+            ProblemBody problem = json.readValue(readLimited(entity), ProblemBody.class);
+            return Stream.of(problem.title(), problem.detail())
                     .filter(text -> text != null && !text.isBlank())
                     .map(text -> ": " + UNPRINTABLE.matcher(text).replaceAll("?"))
                     .collect(Collectors.joining());
@@ -193,7 +193,7 @@ final class HttpGateway implements Gateway {
         return status >= 502 && status <= 504;
     }
 
-    private byte[] bounded(HttpEntity entity) throws IOException {
+    private byte[] readLimited(HttpEntity entity) throws IOException {
         InputStream in = entity.getContent();
         byte[] body = in.readNBytes(settings.maxResponseBytes() + 1);
         if (body.length <= settings.maxResponseBytes()) {

@@ -25,14 +25,14 @@ class HttpGatewayConfiguration {
 
     @Bean
     Gateway deliveryCallbacks(ConnectionPool deliveryConnections, GatewaySettings settings, AllowedUrls allowed) {
-        Gateway gateway = new RecordedGateway(new HttpGateway(deliveryConnections, settings, allowed, json()));
-        Duration most = settings.responseTimeout();
-        return callback -> gateway.post(callback.atMost(most));
+        Gateway gateway = new FlightRecordingGateway(new HttpGateway(deliveryConnections, settings, allowed, json()));
+        Duration maxTimeout = settings.responseTimeout();
+        return callback -> gateway.post(callback.withMaxTimeout(maxTimeout));
     }
 
     @Bean
     Gateway votingCallbacks(ConnectionPool votingConnections, GatewaySettings settings, AllowedUrls allowed) {
-        return new RecordedGateway(new HttpGateway(votingConnections, settings, allowed, json()));
+        return new FlightRecordingGateway(new HttpGateway(votingConnections, settings, allowed, json()));
     }
 
     /** Creates a separate mapper, because participants' responses are not parsed as strictly as REST requests. */
@@ -40,7 +40,7 @@ class HttpGatewayConfiguration {
         return JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 // Omit null fields: older and third-party participants do not know the instance field.
-                .changeDefaultPropertyInclusion(always ->
+                .changeDefaultPropertyInclusion(defaults ->
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
                 .build();
     }

@@ -10,7 +10,7 @@ final class OversizeException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    OversizeException(int most) {
-        super("the answer is larger than " + most + " bytes");
+    OversizeException(int max) {
+        super("the answer is larger than " + max + " bytes");
     }
 }

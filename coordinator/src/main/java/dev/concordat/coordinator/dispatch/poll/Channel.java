@@ -32,12 +32,12 @@ final class Channel {
 
     private static final int QUEUED = -1;
 
-    private final Map<String, Pending> orders = new LinkedHashMap<>();
+    private final Map<String, PendingOrder> orders = new LinkedHashMap<>();
     private final LinkedHashMap<Integer, CompletableFuture<PollResponse>> polls = new LinkedHashMap<>();
     private @Nullable Long disconnectedAt;
     private long activeAt;
 
-    private static final class Pending {
+    private static final class PendingOrder {
         final PollOrder order;
         final CompletableFuture<CallResult> result = new CompletableFuture<>();
         final long deadline;
@@ -45,7 +45,7 @@ final class Channel {
         long probeAt = Long.MAX_VALUE;
         boolean sent;
 
-        Pending(PollOrder order, long deadline) {
+        PendingOrder(PollOrder order, long deadline) {
             this.order = order;
             this.deadline = deadline;
         }
@@ -56,21 +56,21 @@ final class Channel {
     }
 
     /** Queues an order. {@link #check} must be called until the result is there; cancelling the result withdraws the order. */
-    CompletableFuture<CallResult> offer(PollOrder order, Duration within, long now) {
+    CompletableFuture<CallResult> offer(PollOrder order, Duration timeout, long now) {
         if (orders.isEmpty() && disconnectedAt == null) {
             activeAt = now;
         }
-        Pending pending = new Pending(order, now + within.toMillis());
-        orders.put(order.id(), pending);
+        PendingOrder pendingOrder = new PendingOrder(order, now + timeout.toMillis());
+        orders.put(order.id(), pendingOrder);
         check(now);
-        return pending.result;
+        return pendingOrder.result;
     }
 
     /** Takes the results of a poll and keeps it open. To end the poll, complete the response and call {@link #check}. */
     CompletableFuture<PollResponse> poll(PollRequest request, long now) {
         disconnectedAt = null;
         activeAt = now;
-        Pending reported = request.order() == null ? null : orders.remove(request.order());
+        PendingOrder reported = request.order() == null ? null : orders.remove(request.order());
         if (reported != null) {
             reported.result.complete(new CallResult.Answered(Objects.requireNonNullElse(request.results(), List.of())));
         }
@@ -87,7 +87,7 @@ final class Channel {
         } else {
             polls.put(request.slot(), response);
         }
-        match(now);
+        assignOrders(now);
         return response;
     }
 
@@ -96,11 +96,11 @@ final class Channel {
      *
      * @param order that the response carried, which the instance did not receive
      */
-    void disconnected(@Nullable String order, long now) {
-        Pending returned = order == null ? null : orders.get(order);
-        if (returned != null) {
-            returned.slot = QUEUED;
-            returned.sent = false;
+    void onDisconnected(@Nullable String order, long now) {
+        PendingOrder undelivered = order == null ? null : orders.get(order);
+        if (undelivered != null) {
+            undelivered.slot = QUEUED;
+            undelivered.sent = false;
         }
         if (disconnectedAt == null) {
             disconnectedAt = now;
@@ -112,49 +112,49 @@ final class Channel {
 
     /** Fails the orders that are overdue or cannot be delivered, and sends the others. */
     void check(long now) {
-        orders.values().removeIf(pending -> pending.result.isDone());
-        match(now);
-        boolean working = orders.values().stream().anyMatch(pending -> pending.slot != QUEUED);
-        if (disconnectedAt == null && !working && !orders.isEmpty() && now - activeAt >= PICKUP_MILLIS) {
+        orders.values().removeIf(pendingOrder -> pendingOrder.result.isDone());
+        assignOrders(now);
+        boolean hasOrdersInFlight = orders.values().stream().anyMatch(pendingOrder -> pendingOrder.slot != QUEUED);
+        if (disconnectedAt == null && !hasOrdersInFlight && !orders.isEmpty() && now - activeAt >= PICKUP_MILLIS) {
             disconnectedAt = now - RECONNECT_MILLIS;
         }
-        boolean gone = disconnectedAt != null && now - disconnectedAt >= RECONNECT_MILLIS;
-        for (Pending pending : List.copyOf(orders.values())) {
-            if (gone) {
-                end(
-                        pending,
-                        pending.sent
+        boolean unreachable = disconnectedAt != null && now - disconnectedAt >= RECONNECT_MILLIS;
+        for (PendingOrder pendingOrder : List.copyOf(orders.values())) {
+            if (unreachable) {
+                complete(
+                        pendingOrder,
+                        pendingOrder.sent
                                 ? new CallResult.NoAnswer("the instance closed its connection before it sent results")
                                 : new CallResult.NotReached("the instance is not polling for orders"));
-            } else if (now >= pending.deadline) {
-                end(
-                        pending,
+            } else if (now >= pendingOrder.deadline) {
+                complete(
+                        pendingOrder,
                         new CallResult.NoAnswer(
-                                pending.sent
+                                pendingOrder.sent
                                         ? "the instance sent no results in time"
                                         : "the instance did not poll in time"));
-            } else if (pending.slot != QUEUED && now >= pending.probeAt) {
-                pending.probeAt = now + PROBE_MILLIS;
+            } else if (pendingOrder.slot != QUEUED && now >= pendingOrder.probeAt) {
+                pendingOrder.probeAt = now + PROBE_MILLIS;
                 releasePolls();
             }
         }
     }
 
-    private void end(Pending pending, CallResult result) {
-        orders.remove(pending.order.id());
-        pending.result.complete(result);
+    private void complete(PendingOrder pendingOrder, CallResult result) {
+        orders.remove(pendingOrder.order.id());
+        pendingOrder.result.complete(result);
     }
 
     /** Gives each queued order to the newest poll, whose connection is the most likely to be alive. */
-    private void match(long now) {
+    private void assignOrders(long now) {
         polls.values().removeIf(CompletableFuture::isDone);
-        for (Pending pending : orders.values()) {
-            while (pending.slot == QUEUED && !pending.result.isDone() && !polls.isEmpty()) {
+        for (PendingOrder pendingOrder : orders.values()) {
+            while (pendingOrder.slot == QUEUED && !pendingOrder.result.isDone() && !polls.isEmpty()) {
                 Map.Entry<Integer, CompletableFuture<PollResponse>> poll = polls.pollLastEntry();
-                if (poll.getValue().complete(new PollResponse(pending.order))) {
-                    pending.slot = poll.getKey();
-                    pending.sent = true;
-                    pending.probeAt = now + PROBE_MILLIS;
+                if (poll.getValue().complete(new PollResponse(pendingOrder.order))) {
+                    pendingOrder.slot = poll.getKey();
+                    pendingOrder.sent = true;
+                    pendingOrder.probeAt = now + PROBE_MILLIS;
                 }
             }
         }
@@ -168,7 +168,7 @@ final class Channel {
     /** Ends all polls and orders, because this node stopped leading. */
     void close() {
         releasePolls();
-        List.copyOf(orders.values()).forEach(pending -> end(pending, new CallResult.NotCalled("the leader changed")));
+        List.copyOf(orders.values()).forEach(pendingOrder -> complete(pendingOrder, new CallResult.NotCalled("the leader changed")));
     }
 
     boolean isEmpty() {

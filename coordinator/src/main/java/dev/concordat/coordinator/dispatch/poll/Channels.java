@@ -35,17 +35,17 @@ final class Channels implements AppliedListener {
     private final Map<String, Channel> open = new HashMap<>();
     private final LinkedHashMap<String, Channel> disconnected = new LinkedHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile boolean leads;
+    private volatile boolean isLeader;
 
-    boolean leads() {
-        return leads;
+    boolean isLeader() {
+        return isLeader;
     }
 
     /** Returns when the poll has an order, its timeout has passed, or it was replaced; null if this node does not lead. */
     @Nullable
     PollResponse poll(PollRequest request) throws InterruptedException {
         String address = Instance.address(request.participant(), request.channel());
-        CompletableFuture<PollResponse> response = with(address, channel -> channel.poll(request, now()));
+        CompletableFuture<PollResponse> response = withChannel(address, channel -> channel.poll(request, now()));
         if (response == null) {
             return null;
         }
@@ -61,15 +61,15 @@ final class Channels implements AppliedListener {
         return response.join();
     }
 
-    /** See {@link Channel#disconnected}. */
-    void disconnected(String address, @Nullable String order) {
-        run(address, channel -> channel.disconnected(order, now()));
+    /** See {@link Channel#onDisconnected}. */
+    void onDisconnected(String address, @Nullable String order) {
+        run(address, channel -> channel.onDisconnected(order, now()));
     }
 
     /** Returns the results of the order, or why there are none; null if this node does not lead. */
     @Nullable
-    CallResult deliver(String address, PollOrder order, Duration within) throws InterruptedException {
-        CompletableFuture<CallResult> result = with(address, channel -> channel.offer(order, within, now()));
+    CallResult deliver(String address, PollOrder order, Duration timeout) throws InterruptedException {
+        CompletableFuture<CallResult> result = withChannel(address, channel -> channel.offer(order, timeout, now()));
         if (result == null) {
             return null;
         }
@@ -89,7 +89,7 @@ final class Channels implements AppliedListener {
         try {
             future.get(millis, TimeUnit.MILLISECONDS);
             return true;
-        } catch (TimeoutException notYet) {
+        } catch (TimeoutException timedOut) {
             return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException("a channel reports failures as values", e);
@@ -100,23 +100,23 @@ final class Channels implements AppliedListener {
         run(address, channel -> channel.check(now()));
     }
 
-    private void run(String address, Consumer<Channel> step) {
-        var unused = with(address, channel -> {
-            step.accept(channel);
+    private void run(String address, Consumer<Channel> action) {
+        var unused = withChannel(address, channel -> {
+            action.accept(channel);
             return channel;
         });
     }
 
-    private <T> @Nullable T with(String address, Function<Channel, T> step) {
+    private <T> @Nullable T withChannel(String address, Function<Channel, T> action) {
         lock.lock();
         try {
-            if (!leads) {
+            if (!isLeader) {
                 return null;
             }
             Channel channel = open.computeIfAbsent(
                     address,
-                    absent -> Objects.requireNonNullElseGet(disconnected.remove(address), () -> new Channel(now())));
-            T result = step.apply(channel);
+                    key -> Objects.requireNonNullElseGet(disconnected.remove(address), () -> new Channel(now())));
+            T result = action.apply(channel);
             if (channel.isEmpty()) {
                 retire(address, channel);
             }
@@ -141,18 +141,18 @@ final class Channels implements AppliedListener {
     }
 
     @Override
-    public void applied(List<Effect> effects, CoordinatorState after) {}
+    public void onApplied(List<Effect> effects, CoordinatorState after) {}
 
     @Override
-    public void leading(CoordinatorState state) {
-        leads = true;
+    public void onLeaderReady(CoordinatorState state) {
+        isLeader = true;
     }
 
     @Override
-    public void notLeading() {
+    public void onNotLeader() {
         lock.lock();
         try {
-            leads = false;
+            isLeader = false;
             open.values().forEach(Channel::close);
             open.clear();
             disconnected.clear();

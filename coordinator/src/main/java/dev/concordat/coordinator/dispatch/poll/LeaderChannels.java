@@ -32,13 +32,13 @@ final class LeaderChannels {
     }
 
     /** Returns the leader's response; null if no leader was reached, or it stopped leading. */
-    Relayed.@Nullable Response send(Relayed request, Duration within) throws InterruptedException {
-        if (channels.leads()) {
+    ChannelRequest.@Nullable Response send(ChannelRequest request, Duration timeout) throws InterruptedException {
+        if (channels.isLeader()) {
             return handle(request);
         }
         try {
-            byte[] response = relay.send(json.writeValueAsBytes(request), within.plus(MARGIN));
-            return response.length == 0 ? null : json.readValue(response, Relayed.Response.class);
+            byte[] response = relay.send(json.writeValueAsBytes(request), timeout.plus(MARGIN));
+            return response.length == 0 ? null : json.readValue(response, ChannelRequest.Response.class);
         } catch (IOException e) {
             LOGGER.atDebug().setCause(e).log("Could not relay a request to the leader");
             return null;
@@ -48,7 +48,7 @@ final class LeaderChannels {
     /** Handles a request of another node; the response is empty if this node does not lead. */
     byte[] serve(byte[] request) {
         try {
-            Relayed.Response response = handle(json.readValue(request, Relayed.class));
+            ChannelRequest.Response response = handle(json.readValue(request, ChannelRequest.class));
             return response == null ? new byte[0] : json.writeValueAsBytes(response);
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -56,17 +56,17 @@ final class LeaderChannels {
         }
     }
 
-    private Relayed.@Nullable Response handle(Relayed request) throws InterruptedException {
+    private ChannelRequest.@Nullable Response handle(ChannelRequest request) throws InterruptedException {
         if (request.poll() != null) {
             PollResponse polled = channels.poll(request.poll());
-            return polled == null ? null : Relayed.Response.of(polled);
+            return polled == null ? null : ChannelRequest.Response.of(polled);
         }
         String address = Objects.requireNonNull(request.address());
         if (request.order() != null) {
             CallResult result = channels.deliver(address, request.order(), Duration.ofMillis(request.withinMillis()));
-            return result == null ? null : Relayed.Response.of(result);
+            return result == null ? null : ChannelRequest.Response.of(result);
         }
-        channels.disconnected(address, request.returned());
-        return Relayed.Response.NOTED;
+        channels.onDisconnected(address, request.returned());
+        return ChannelRequest.Response.EMPTY;
     }
 }

@@ -26,12 +26,12 @@ final class OpenPolls implements Polls {
     private static final long HEAP_PER_POLL = 400 * 1024;
 
     /** A poll beyond the limit still reports its results and takes an order that is already waiting. */
-    private static final Duration BRIEF = Duration.ofMillis(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
     /** Outlasts most elections. */
     private static final Duration LEADER_WAIT = Duration.ofMillis(1_500);
 
-    private static final Duration RETRY = Duration.ofMillis(50);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     private final LeaderChannels leader;
     private final int limit;
@@ -52,15 +52,15 @@ final class OpenPolls implements Polls {
         open.add(Thread.currentThread());
         try {
             if (stopping) {
-                throw stopping();
+                throw stoppingException();
             }
             boolean full = request.timeout() != null && open.size() > limit;
-            PollResponse response = atLeader(full ? brief(request) : request);
+            PollResponse response = pollLeader(full ? withMinTimeout(request) : request);
             PollOrder order = response.order();
             if (request.timeout() != null && isClosed.getAsBoolean()) {
                 String address = Instance.address(request.participant(), request.channel());
                 var unused =
-                        leader.send(Relayed.disconnected(address, order == null ? null : order.id()), Duration.ZERO);
+                        leader.send(ChannelRequest.disconnected(address, order == null ? null : order.id()), Duration.ZERO);
                 return new PollResponse(null);
             }
             if (full && order == null) {
@@ -69,49 +69,49 @@ final class OpenPolls implements Polls {
             return response;
         } catch (InterruptedException stopped) {
             // Not restored: the interrupt came from stop(), and the response still has to be written.
-            throw stopping();
+            throw stoppingException();
         } finally {
             open.remove(Thread.currentThread());
         }
     }
 
     @Override
-    public int open() {
+    public int openCount() {
         return open.size();
     }
 
-    private static UnavailableException stopping() {
+    private static UnavailableException stoppingException() {
         return new UnavailableException("this node is stopping", null);
     }
 
-    private static PollRequest brief(PollRequest request) {
+    private static PollRequest withMinTimeout(PollRequest request) {
         return new PollRequest(
                 request.participant(),
                 request.channel(),
                 request.slot(),
-                BRIEF,
+                MIN_TIMEOUT,
                 request.order(),
                 request.results(),
                 request.idle());
     }
 
-    private PollResponse atLeader(PollRequest request) throws InterruptedException {
-        Duration within = Objects.requireNonNullElse(request.timeout(), Duration.ZERO);
-        long end = System.nanoTime() + LEADER_WAIT.toNanos();
+    private PollResponse pollLeader(PollRequest request) throws InterruptedException {
+        Duration timeout = Objects.requireNonNullElse(request.timeout(), Duration.ZERO);
+        long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
-            long sent = System.nanoTime();
-            Relayed.Response response = leader.send(Relayed.poll(request), within);
+            long sentAt = System.nanoTime();
+            ChannelRequest.Response response = leader.send(ChannelRequest.poll(request), timeout);
             if (response != null && response.polled() != null) {
                 return response.polled();
             }
-            if (System.nanoTime() - sent > LEADER_WAIT.toNanos()) {
+            if (System.nanoTime() - sentAt > LEADER_WAIT.toNanos()) {
                 // The leader was lost while the poll waited there; a new poll gets a full timeout.
                 return new PollResponse(null);
             }
-            if (System.nanoTime() - end > 0) {
+            if (System.nanoTime() - deadline > 0) {
                 throw new UnavailableException("no leader could be reached", null);
             }
-            Thread.sleep(RETRY);
+            Thread.sleep(RETRY_INTERVAL);
         }
     }
 

@@ -23,13 +23,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends an order through the channel of an instance that polls, and as an HTTP callback to any other address. */
 final class RoutingGateway implements Gateway {
 
-    private static final String ELSEWHERE = "its database is used by another instance of this participant";
+    private static final String FOREIGN_DATABASE_DETAIL = "its database is used by another instance of this participant";
 
     private final Gateway callbacks;
     private final LeaderChannels leader;
     private final StateView state;
     private final String cluster;
-    private final Duration longest;
+    private final Duration maxTimeout;
 
     /** Unique across nodes and restarts, so that late results cannot be mistaken for those of another order. */
     private final String idPrefix = Long.toHexString(new SecureRandom().nextLong()) + "-";
@@ -39,36 +39,36 @@ final class RoutingGateway implements Gateway {
     /**
      * Creates the gateway.
      *
-     * @param longest the maximum wait for the results of one order
+     * @param maxTimeout the maximum wait for the results of one order
      */
-    RoutingGateway(Gateway callbacks, LeaderChannels leader, StateView state, String cluster, Duration longest) {
+    RoutingGateway(Gateway callbacks, LeaderChannels leader, StateView state, String cluster, Duration maxTimeout) {
         this.callbacks = callbacks;
         this.leader = leader;
         this.state = state;
         this.cluster = cluster;
-        this.longest = longest;
+        this.maxTimeout = maxTimeout;
     }
 
     @Override
     public CallResult post(Callback callback) {
-        if (!callback.base().startsWith(Instance.POLLS)) {
+        if (!callback.baseUrl().startsWith(Instance.POLL_SCHEME)) {
             return callbacks.post(callback);
         }
-        Set<String> foreign = databasesOfOthers(callback.base());
+        Set<String> foreign = foreignDatabases(callback.baseUrl());
         List<BranchCall> calls = new ArrayList<>();
         List<BranchResult> results = new ArrayList<>();
         for (BranchKey key : callback.branches()) {
             String branch = key.branch().value();
             if (foreign.contains(branch.substring(branch.lastIndexOf('.') + 1))) {
                 results.add(
-                        new BranchResult(key.transaction().value(), branch, CommitResult.RETRY.wireName(), ELSEWHERE));
+                        new BranchResult(key.transaction().value(), branch, CommitResult.RETRY.wireName(), FOREIGN_DATABASE_DETAIL));
             } else {
                 TraceParent trace = callback.traces().get(key.transaction());
                 calls.add(new BranchCall(key.transaction().value(), branch, trace == null ? null : trace.toString()));
             }
         }
         CallResult result =
-                calls.isEmpty() ? new CallResult.Answered(List.of()) : deliver(callback.atMost(longest), calls);
+                calls.isEmpty() ? new CallResult.Answered(List.of()) : deliver(callback.withMaxTimeout(maxTimeout), calls);
         if (result instanceof CallResult.Answered answered && !results.isEmpty()) {
             results.addAll(answered.results());
             return new CallResult.Answered(results);
@@ -80,14 +80,14 @@ final class RoutingGateway implements Gateway {
      * Returns the databases that only other instances of the participant use, as during a rollout that adds one. This instance
      * would not find their branches and would report a hazard.
      */
-    private Set<String> databasesOfOthers(String address) {
+    private Set<String> foreignDatabases(String address) {
         ParticipantName participant =
-                new ParticipantName(address.substring(Instance.POLLS.length(), address.indexOf('/')));
+                new ParticipantName(address.substring(Instance.POLL_SCHEME.length(), address.indexOf('/')));
         Set<String> others = new HashSet<>();
         Set<String> own = new HashSet<>();
         for (Instance instance : state.applied().directory().of(participant)) {
-            Set<String> into = instance.address().equals(address) ? own : others;
-            instance.databases().forEach(database -> into.add(database.id()));
+            Set<String> destination = instance.address().equals(address) ? own : others;
+            instance.databases().forEach(database -> destination.add(database.id()));
         }
         others.removeAll(own);
         return own.isEmpty() ? Set.of() : others;
@@ -97,8 +97,8 @@ final class RoutingGateway implements Gateway {
         PollOrder order = new PollOrder(
                 idPrefix + sequence.incrementAndGet(), callback.verb().path(), cluster, calls, callback.instance());
         try {
-            Relayed.Response response =
-                    leader.send(Relayed.order(callback.base(), order, callback.within()), callback.within());
+            ChannelRequest.Response response =
+                    leader.send(ChannelRequest.order(callback.baseUrl(), order, callback.timeout()), callback.timeout());
             return response == null ? new CallResult.NotCalled("no leader could be reached") : response.result();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

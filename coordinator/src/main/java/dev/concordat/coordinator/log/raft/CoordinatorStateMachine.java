@@ -37,51 +37,51 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorStateMachine extends BaseStateMachine {
 
     /** The positive response to a query. */
-    static final ByteString KNOWN = ByteString.copyFromUtf8("known");
+    static final ByteString YES = ByteString.copyFromUtf8("known");
 
     /** The query for whether this node has disk space for new work. No node name has this form. */
-    static final String ROOM = "?room";
+    static final String FREE_SPACE_QUERY = "?room";
 
     private final Replica replica;
-    private final Intake intake;
+    private final EntryPreprocessor entryPreprocessor;
     private final Halt halt;
     private final SnapshotFiles files = new SnapshotFiles();
     private final SnapshotWriter snapshots = new SnapshotWriter(files, this::pointToWrite);
     /** Ensures that one thread at a time drives the replica, because Ratis reports lost leadership on any thread. */
-    private final ReentrantLock driving = new ReentrantLock();
+    private final ReentrantLock replicaLock = new ReentrantLock();
 
-    private volatile SnapshotWriter.Point point =
-            new SnapshotWriter.Point(TermIndex.INITIAL_VALUE, CoordinatorState.empty());
+    private volatile SnapshotWriter.Checkpoint checkpoint =
+            new SnapshotWriter.Checkpoint(TermIndex.INITIAL_VALUE, CoordinatorState.empty());
     private volatile boolean stopping;
     private volatile @Nullable StorageGuard storage;
     private volatile @Nullable MembershipCheck membershipCheck;
-    private volatile Function<ByteString, CompletableFuture<Message>> relayed =
+    private volatile Function<ByteString, CompletableFuture<Message>> relayHandler =
             request -> CompletableFuture.completedFuture(Message.EMPTY);
 
-    CoordinatorStateMachine(Replica replica, Intake intake, Halt halt) {
+    CoordinatorStateMachine(Replica replica, EntryPreprocessor entryPreprocessor, Halt halt) {
         this.replica = replica;
-        this.intake = intake;
+        this.entryPreprocessor = entryPreprocessor;
         this.halt = halt;
     }
 
     /** Sets the listener for membership changes and for the log closing itself. */
-    void tell(MembershipCheck listener) {
+    void setMembershipCheck(MembershipCheck listener) {
         membershipCheck = listener;
     }
 
     /** Sets the handler for {@link RatisRelay} requests. */
-    void relayTo(Function<ByteString, CompletableFuture<Message>> handler) {
-        relayed = handler;
+    void setRelayHandler(Function<ByteString, CompletableFuture<Message>> handler) {
+        relayHandler = handler;
     }
 
     /**
      * Marks the start of shutdown: Ratis may now close this machine, and the last snapshot is written synchronously.
      */
-    void stopping() {
+    void markStopping() {
         stopping = true;
-        @Nullable MembershipCheck told = membershipCheck;
-        if (told != null) {
-            told.stopping();
+        @Nullable MembershipCheck check = membershipCheck;
+        if (check != null) {
+            check.markStopping();
         }
     }
 
@@ -91,16 +91,16 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     }
 
     /** Waits until no entry is half applied, because the snapshot must contain every entry that has been replied to. */
-    private SnapshotWriter.Point pointToWrite() {
-        SnapshotWriter.Point reached;
-        driving.lock();
+    private SnapshotWriter.Checkpoint pointToWrite() {
+        SnapshotWriter.Checkpoint current;
+        replicaLock.lock();
         try {
-            reached = point;
+            current = checkpoint;
         } finally {
-            driving.unlock();
+            replicaLock.unlock();
         }
         replica.beforeSnapshot();
-        return reached;
+        return current;
     }
 
     @Override
@@ -110,8 +110,8 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             this.storage = StorageGuard.watch(storage, halt);
             files.init(storage);
             load();
-            LogGap.refuse(
-                    storage.getStorageDir().getCurrentDir().toPath(), point.at().getIndex());
+            LogGapCheck.requireNoGap(
+                    storage.getStorageDir().getCurrentDir().toPath(), checkpoint.at().getIndex());
         });
     }
 
@@ -144,19 +144,19 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             return;
         }
         TermIndex at = Objects.requireNonNull(files.getLatestSnapshot()).getTermIndex();
-        drive(() -> replica.install(at.getIndex(), state));
+        withReplicaLock(() -> replica.install(at.getIndex(), state));
         setLastAppliedTermIndex(at);
-        point = new SnapshotWriter.Point(at, state);
+        checkpoint = new SnapshotWriter.Checkpoint(at, state);
     }
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        return intake.take(request, this);
+        return entryPreprocessor.process(request, this);
     }
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
-        intake.appending(transaction);
+        entryPreprocessor.beforeAppend(transaction);
         return transaction;
     }
 
@@ -168,7 +168,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
                     ? decoded
                     : EntryCodec.decode(
                             proto.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-            drive(() -> {
+            withReplicaLock(() -> {
                 replica.apply(proto.getIndex(), entry);
                 advance(proto.getTerm(), proto.getIndex());
             });
@@ -183,7 +183,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
-            FlushEvent.of(index);
+            FlushEvent.emit(index);
             Objects.requireNonNull(storage, "initialized").forceNewSegments();
             return CompletableFuture.completedFuture(null);
         } catch (IOException | RuntimeException | Error e) {
@@ -198,25 +198,25 @@ final class CoordinatorStateMachine extends BaseStateMachine {
 
     private void advance(long term, long index) {
         updateLastAppliedTermIndex(term, index);
-        point = new SnapshotWriter.Point(
+        checkpoint = new SnapshotWriter.Checkpoint(
                 TermIndex.valueOf(term, index), replica.applied().state());
     }
 
     /**
      * Responds to a query. An empty query is a linearizable read, for which only the time of the response matters.
-     * {@link #ROOM} checks for free disk space. Any other text is a node name, and checks whether that node has
+     * {@link #FREE_SPACE_QUERY} checks for free disk space. Any other text is a node name, and checks whether that node has
      * announced itself, so a version that does not know a query responds with no.
      */
     @Override
     public CompletableFuture<Message> query(Message request) {
         if (request.getContent().startsWith(RatisRelay.PREFIX)) {
-            return relayed.apply(request.getContent().substring(RatisRelay.PREFIX.size()));
+            return relayHandler.apply(request.getContent().substring(RatisRelay.PREFIX.size()));
         }
-        String asked = request.getContent().toStringUtf8();
-        boolean yes = asked.equals(ROOM)
-                ? intake.hasRoom()
-                : !asked.isEmpty() && replica.applied().state().nodes().find(asked) != null;
-        return CompletableFuture.completedFuture(yes ? Message.valueOf(KNOWN) : Message.EMPTY);
+        String query = request.getContent().toStringUtf8();
+        boolean result = query.equals(FREE_SPACE_QUERY)
+                ? entryPreprocessor.hasFreeSpace()
+                : !query.isEmpty() && replica.applied().state().nodes().find(query) != null;
+        return CompletableFuture.completedFuture(result ? Message.valueOf(YES) : Message.EMPTY);
     }
 
     @Override
@@ -237,7 +237,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         DivisionInfo info = info();
         long term = info.getCurrentTerm();
         try {
-            drive(() -> replica.leading(term));
+            withReplicaLock(() -> replica.notifyLeaderReady(term));
         } catch (RuntimeException | Error e) {
             // A leader whose observers missed this would silently deliver nothing. That is fine only at shutdown.
             if (!stopping) {
@@ -247,30 +247,30 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         }
         if (!info.isLeader() || info.getCurrentTerm() != term) {
             // Deposed during the notification, so the notification of lost leadership may have come first.
-            drive(replica::notLeading);
+            withReplicaLock(replica::notifyNotLeader);
         }
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        drive(replica::notLeading);
+        withReplicaLock(replica::notifyNotLeader);
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (!member.getPeerId().equals(leader)) {
-            drive(replica::notLeading);
+            withReplicaLock(replica::notifyNotLeader);
         }
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-        @Nullable MembershipCheck told = membershipCheck;
-        if (told == null) {
+        @Nullable MembershipCheck check = membershipCheck;
+        if (check == null) {
             return;
         }
         try {
-            told.membersChanged();
+            check.onMembersChanged();
         } catch (IOException e) {
             halt.halt("the node's identity cannot be written", e);
         }
@@ -291,7 +291,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         super.close();
         @Nullable StorageGuard guard = storage;
         if (guard != null) {
-            guard.end();
+            guard.close();
         }
         haltUnlessStopping();
     }
@@ -301,11 +301,11 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         if (stopping) {
             return;
         }
-        @Nullable MembershipCheck told = membershipCheck;
-        if (told == null) {
+        @Nullable MembershipCheck check = membershipCheck;
+        if (check == null) {
             halt.halt("the log closed itself", null);
         } else {
-            told.closedByItself();
+            check.onUnexpectedClose();
         }
     }
 
@@ -317,12 +317,12 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         }
     }
 
-    private void drive(Runnable step) {
-        driving.lock();
+    private void withReplicaLock(Runnable step) {
+        replicaLock.lock();
         try {
             step.run();
         } finally {
-            driving.unlock();
+            replicaLock.unlock();
         }
     }
 }

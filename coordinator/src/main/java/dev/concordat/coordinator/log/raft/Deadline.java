@@ -5,26 +5,26 @@ import java.time.Duration;
 /** A deadline on the monotonic clock. */
 record Deadline(long nanos) {
 
-    static Deadline in(Duration duration) {
+    static Deadline after(Duration duration) {
         return new Deadline(System.nanoTime() + duration.toNanos());
     }
 
-    boolean isOver() {
+    boolean isExpired() {
         return nanos - System.nanoTime() <= 0;
     }
 
     /** Returns the time since the deadline passed. */
-    Duration age() {
+    Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
     /** Returns the remaining time, but at least a millisecond, so that a wait can still pick up an available result. */
-    Duration left() {
+    Duration remaining() {
         return Duration.ofNanos(Math.max(1_000_000, nanos - System.nanoTime()));
     }
 
-    Duration atMost(Duration bound) {
-        Duration left = left();
-        return left.compareTo(bound) < 0 ? left : bound;
+    Duration remainingAtMost(Duration limit) {
+        Duration remaining = remaining();
+        return remaining.compareTo(limit) < 0 ? remaining : limit;
     }
 }

@@ -25,21 +25,21 @@ final class DurableAppends {
      * The time after which a write is no longer waited for. The watchdog halts a node with such slow writes earlier,
      * but a write that Ratis dropped never completes.
      */
-    private static final Duration LONGEST_WRITE = Duration.ofSeconds(15);
+    private static final Duration MAX_WRITE_TIME = Duration.ofSeconds(15);
 
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanos;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Creates an instance with no appends in flight.
      *
      * @param nanos a monotonic clock
-     * @param patience how long a reply is delayed before the call fails
+     * @param timeout how long a reply is delayed before the call fails
      */
-    DurableAppends(LongSupplier nanos, Duration patience) {
+    DurableAppends(LongSupplier nanos, Duration timeout) {
         this.nanos = nanos;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** The underlying Ratis follower. */
@@ -49,7 +49,7 @@ final class DurableAppends {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
 
         /** Whether the log contains this entry, flushed, or a committed entry at the same index. */
-        boolean holds(TermIndex entry) throws IOException;
+        boolean hasFlushed(TermIndex entry) throws IOException;
 
         /** Returns the current term. A vote for a higher term is either reflected in it or granted after this call. */
         long term() throws IOException;
@@ -57,13 +57,13 @@ final class DurableAppends {
 
     /** An append that was passed to the log. Compared by identity. */
     private static final class InFlight {
-        final long first;
-        final long since;
-        final CompletableFuture<Void> end = new CompletableFuture<>();
+        final long firstIndex;
+        final long startedAt;
+        final CompletableFuture<Void> completion = new CompletableFuture<>();
 
-        InFlight(long first, long since) {
-            this.first = first;
-            this.since = since;
+        InFlight(long firstIndex, long startedAt) {
+            this.firstIndex = firstIndex;
+            this.startedAt = startedAt;
         }
     }
 
@@ -78,48 +78,48 @@ final class DurableAppends {
             return follower.append(request);
         }
         // Register before Ratis starts, because from then on another append may find these entries in the log.
-        InFlight own = new InFlight(request.getEntries(0).getIndex(), nanos.getAsLong());
-        inFlight.add(own);
-        CompletableFuture<AppendEntriesReplyProto> answer;
+        InFlight current = new InFlight(request.getEntries(0).getIndex(), nanos.getAsLong());
+        inFlight.add(current);
+        CompletableFuture<AppendEntriesReplyProto> response;
         try {
-            answer = follower.append(request);
+            response = follower.append(request);
         } catch (IOException | RuntimeException e) {
-            end(own);
+            complete(current);
             throw e;
         }
-        return answer.whenComplete((reply, failure) -> end(own))
+        return response.whenComplete((reply, failure) -> complete(current))
                 .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
-                        ? othersUpTo(reply.getMatchIndex()).thenApply(ended -> confirmed(follower, request, reply))
+                        ? awaitAppendsUpTo(reply.getMatchIndex()).thenApply(ignored -> requireDurable(follower, request, reply))
                         : CompletableFuture.completedFuture(reply));
     }
 
-    private void end(InFlight append) {
+    private void complete(InFlight append) {
         inFlight.remove(append);
-        append.end.complete(null);
+        append.completion.complete(null);
     }
 
     /** Waits for the appends that may still be writing entries up to {@code last}, but not for later ones. */
-    private CompletableFuture<Void> othersUpTo(long last) {
+    private CompletableFuture<Void> awaitAppendsUpTo(long last) {
         long now = nanos.getAsLong();
         inFlight.stream()
-                .filter(append -> now - append.since > LONGEST_WRITE.toNanos())
-                .forEach(this::end);
+                .filter(append -> now - append.startedAt > MAX_WRITE_TIME.toNanos())
+                .forEach(this::complete);
         CompletableFuture<?>[] others = inFlight.stream()
-                .filter(append -> append.first <= last)
-                .map(append -> append.end)
+                .filter(append -> append.firstIndex <= last)
+                .map(append -> append.completion)
                 .toArray(CompletableFuture[]::new);
         return others.length == 0
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.allOf(others).orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS);
+                : CompletableFuture.allOf(others).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static AppendEntriesReplyProto confirmed(
+    private static AppendEntriesReplyProto requireDurable(
             Follower follower, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
         try {
             // Ratis checks the term before it appends. In between, it may vote in a higher term for a candidate that
             // lacks the entries, and then they must not count. Any later vote takes them into account.
-            if (follower.term() == request.getLeaderTerm() && follower.holds(last)) {
+            if (follower.term() == request.getLeaderTerm() && follower.hasFlushed(last)) {
                 return reply;
             }
         } catch (IOException e) {

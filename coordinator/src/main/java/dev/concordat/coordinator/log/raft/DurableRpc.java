@@ -23,13 +23,13 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link JointAppends}, and rejects
+ * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link AppendBatcher}, and rejects
  * reads on a leader that is not ready. Ratis instantiates it by class name.
  */
 final class DurableRpc implements RpcType {
 
     /** Maximum delay of a follower's reply. The leader retries automatically before that. */
-    private static final Duration HOLD_BACK = Duration.ofSeconds(5);
+    private static final Duration MAX_REPLY_DELAY = Duration.ofSeconds(5);
 
     @Override
     public String name() {
@@ -43,29 +43,29 @@ final class DurableRpc implements RpcType {
 
     private static final class Factory extends GrpcFactory {
 
-        private final Wire wire;
-        private final Passage passage;
+        private final RaftTransport transport;
+        private final AppendPipeline pipeline;
 
         Factory(Parameters parameters) {
             super(parameters);
-            this.wire = Wire.of(parameters);
-            this.passage = Wire.passage(parameters);
+            this.transport = RaftTransport.of(parameters);
+            this.pipeline = RaftTransport.pipeline(parameters);
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-            return new PromptAppender(server, leader, follower, passage.forwarders());
+            return new EagerCommitAppender(server, leader, follower, pipeline.forwarders());
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return wire.server(durable(server, passage.joint()));
+            return transport.server(wrap(server, pipeline.batcher()));
         }
     }
 
     /** Wraps the server in the proxy that handles requests from other nodes. */
-    static RaftServer durable(RaftServer server, JointAppends joint) {
-        DurableAppends appends = new DurableAppends(System::nanoTime, HOLD_BACK);
+    static RaftServer wrap(RaftServer server, AppendBatcher batcher) {
+        DurableAppends appends = new DurableAppends(System::nanoTime, MAX_REPLY_DELAY);
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (self, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
@@ -73,10 +73,10 @@ final class DurableRpc implements RpcType {
                         return appends.append(new GroupMember(server, request), request);
                     }
                     if (method.getName().equals("submitClientRequestAsync")) {
-                        return joint.append(server, (RaftClientRequest) arguments[0]);
+                        return batcher.append(server, (RaftClientRequest) arguments[0]);
                     }
                     if (method.getName().equals("readIndexAsync")
-                            && leadsUnready(server, (ReadIndexRequestProto) arguments[0])) {
+                            && isUnreadyLeader(server, (ReadIndexRequestProto) arguments[0])) {
                         return CompletableFuture.failedFuture(new IOException("the leader is not ready yet"));
                     }
                     try {
@@ -87,13 +87,13 @@ final class DurableRpc implements RpcType {
                 });
     }
 
-    private static boolean leadsUnready(RaftServer server, ReadIndexRequestProto request) throws IOException {
-        return EntrySender.leadsUnready(server.getDivision(
+    private static boolean isUnreadyLeader(RaftServer server, ReadIndexRequestProto request) throws IOException {
+        return EntrySender.isUnreadyLeader(server.getDivision(
                 ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId())));
     }
 
     /** The server as a follower in the request's group. */
-    private record GroupMember(RaftServer server, AppendEntriesRequestProto of) implements DurableAppends.Follower {
+    private record GroupMember(RaftServer server, AppendEntriesRequestProto appendRequest) implements DurableAppends.Follower {
 
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
@@ -101,7 +101,7 @@ final class DurableRpc implements RpcType {
         }
 
         @Override
-        public boolean holds(TermIndex entry) throws IOException {
+        public boolean hasFlushed(TermIndex entry) throws IOException {
             RaftLog log = division().getRaftLog();
             long index = entry.getIndex();
             return log.getLastCommittedIndex() >= index
@@ -119,7 +119,7 @@ final class DurableRpc implements RpcType {
 
         private RaftServer.Division division() throws IOException {
             return server.getDivision(
-                    ProtoUtils.toRaftGroupId(of.getServerRequest().getRaftGroupId()));
+                    ProtoUtils.toRaftGroupId(appendRequest.getServerRequest().getRaftGroupId()));
         }
     }
 }

@@ -18,7 +18,7 @@ final class FlushEvent extends Event {
     @Label("Last entry")
     long index;
 
-    static void of(long index) {
+    static void emit(long index) {
         FlushEvent event = new FlushEvent();
         if (event.isEnabled()) {
             event.index = index;

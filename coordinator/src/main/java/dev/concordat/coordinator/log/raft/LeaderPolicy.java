@@ -14,36 +14,36 @@ import org.jspecify.annotations.Nullable;
 final class LeaderPolicy {
 
     /** Samples without progress after which a follower is reconnected, and a leader that does not commit is not ready. */
-    static final int STALLED = 5;
+    static final int STALL_SAMPLES = 5;
 
     /** Samples without a commit after which the leader steps down; leaves time for a reconnection to take effect. */
-    static final int STEP_DOWN = 15;
+    static final int STEP_DOWN_SAMPLES = 15;
 
     /** Samples without a response from a follower that receives a snapshot: it verifies and flushes the file first. */
-    static final int STALLED_IN_SNAPSHOT = 30;
+    static final int SNAPSHOT_STALL_SAMPLES = 30;
 
     /**
      * The leader's view of one follower.
      *
      * @param acknowledged the last entry that the follower is known to hold
-     * @param responds whether it has responded to any request recently
+     * @param responsive whether it has responded to any request recently
      */
-    record Follower(String node, long acknowledged, boolean responds, boolean receivesSnapshot) {}
+    record Follower(String node, long acknowledged, boolean responsive, boolean receivingSnapshot) {}
 
     /** The leader's log and followers at one moment. */
     record Sample(long term, long last, long committed, List<Follower> followers) {}
 
     /** The actions to take after a sample. */
-    record Decision(List<Follower> reconnect, boolean commitIsStalled, boolean stepDown) {}
+    record Actions(List<Follower> reconnect, boolean commitStalled, boolean stepDown) {}
 
     /**
      * The samples since a follower last acknowledged a new entry, or was reconnected. The two kinds are counted
      * separately, so that a follower that comes back gets the full time for its first acknowledgement.
      *
-     * @param silent consecutive samples without a response
+     * @param unresponsive consecutive samples without a response
      * @param lagging samples in which it responded and lacked entries
      */
-    private record Stall(long acknowledged, int silent, int lagging) {
+    private record Stall(long acknowledged, int unresponsive, int lagging) {
 
         static Stall none(Follower follower) {
             return new Stall(follower.acknowledged(), 0, 0);
@@ -53,37 +53,37 @@ final class LeaderPolicy {
             if (follower.acknowledged() != acknowledged) {
                 return none(follower);
             }
-            if (!follower.responds()) {
-                return new Stall(acknowledged, silent + 1, lagging);
+            if (!follower.responsive()) {
+                return new Stall(acknowledged, unresponsive + 1, lagging);
             }
-            return acknowledged < last && !follower.receivesSnapshot()
+            return acknowledged < last && !follower.receivingSnapshot()
                     ? new Stall(acknowledged, 0, lagging + 1)
                     : none(follower);
         }
 
         boolean isTooLong(Follower follower) {
-            return lagging >= STALLED || silent >= (follower.receivesSnapshot() ? STALLED_IN_SNAPSHOT : STALLED);
+            return lagging >= STALL_SAMPLES || unresponsive >= (follower.receivingSnapshot() ? SNAPSHOT_STALL_SAMPLES : STALL_SAMPLES);
         }
     }
 
     private @Nullable Sample previous;
-    private int uncommitted;
+    private int samplesWithoutCommit;
     private Map<String, Stall> followers = Map.of();
 
-    Decision decide(Sample sample) {
+    Actions decide(Sample sample) {
         @Nullable Sample before = previous;
         previous = sample;
         if (before == null || before.term() != sample.term()) {
-            uncommitted = 0;
+            samplesWithoutCommit = 0;
             followers = Map.of();
         } else {
             // Without followers only the disk can hold up a commit, which is the watchdog's concern.
-            boolean waits = !sample.followers().isEmpty()
+            boolean commitPending = !sample.followers().isEmpty()
                     && sample.last() > sample.committed()
                     && sample.committed() == before.committed();
-            uncommitted = waits ? uncommitted + 1 : 0;
+            samplesWithoutCommit = commitPending ? samplesWithoutCommit + 1 : 0;
         }
-        return new Decision(stalledFollowers(sample), uncommitted >= STALLED, uncommitted >= STEP_DOWN);
+        return new Actions(stalledFollowers(sample), samplesWithoutCommit >= STALL_SAMPLES, samplesWithoutCommit >= STEP_DOWN_SAMPLES);
     }
 
     private List<Follower> stalledFollowers(Sample sample) {

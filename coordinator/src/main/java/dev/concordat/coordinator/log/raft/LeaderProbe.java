@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks with a linearizable read that this node can serve requests. The read appends nothing. It succeeds only if the
  * leader is reachable, has committed an entry of its term and has a majority, and this node has applied all committed
- * entries. It bypasses {@link Reading}, where client reads would have to wait for it.
+ * entries. It bypasses {@link LinearizableReader}, where client reads would have to wait for it.
  */
 final class LeaderProbe {
 
@@ -33,7 +33,7 @@ final class LeaderProbe {
     }
 
     /** Blocks for some seconds at most. A leader sends nothing: Ratis makes it step down when it loses its majority. */
-    boolean succeeds() throws InterruptedException {
+    boolean check() throws InterruptedException {
         try {
             if (division.getInfo().isLeader()) {
                 return division.getInfo().isLeaderReady();
@@ -41,7 +41,7 @@ final class LeaderProbe {
             @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
             return leader != null
                     && leaderWait
-                            .await(division.getRaftServer().submitClientRequestAsync(read()), leader, TIMEOUT)
+                            .await(division.getRaftServer().submitClientRequestAsync(readRequest()), leader, TIMEOUT)
                             .isSuccess();
         } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
             LOGGER.atDebug().setCause(e).log("The leader did not confirm a read");
@@ -49,12 +49,12 @@ final class LeaderProbe {
         }
     }
 
-    private RaftClientRequest read() {
+    private RaftClientRequest readRequest() {
         return RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(division.getId())
                 .setGroupId(division.getMemberId().getGroupId())
-                .setCallId(EntrySender.newCall())
+                .setCallId(EntrySender.newCallId())
                 .setMessage(Message.EMPTY)
                 .setType(RaftClientRequest.readRequestType())
                 .setTimeoutMs(TIMEOUT.toMillis())

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderWait {
 
-    private static final Duration LOOK = Duration.ofMillis(25);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
 
     private final Supplier<@Nullable RaftPeerId> leader;
 
@@ -33,16 +33,16 @@ final class LeaderWait {
      *
      * @throws TimeoutException if the timeout expires or the leader changes first
      */
-    <T> T await(Future<T> answer, @Nullable RaftPeerId asked, Duration timeout)
+    <T> T await(Future<T> response, @Nullable RaftPeerId expectedLeader, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Deadline end = Deadline.in(timeout);
+        Deadline deadline = Deadline.after(timeout);
         while (true) {
             try {
-                return answer.get(end.atMost(LOOK).toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException notYet) {
-                @Nullable RaftPeerId now = leader.get();
-                if (end.isOver() || (asked != null && now != null && !now.equals(asked))) {
-                    throw notYet;
+                return response.get(deadline.remainingAtMost(CHECK_INTERVAL).toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException timedOut) {
+                @Nullable RaftPeerId currentLeader = leader.get();
+                if (deadline.isExpired() || (expectedLeader != null && currentLeader != null && !currentLeader.equals(expectedLeader))) {
+                    throw timedOut;
                 }
             }
         }

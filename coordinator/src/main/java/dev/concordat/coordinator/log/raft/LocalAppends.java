@@ -20,17 +20,17 @@ final class LocalAppends {
         this.incarnation = incarnation;
     }
 
-    void expect(long sequence) {
+    void register(long sequence) {
         inLog.put(sequence, false);
     }
 
-    void appending(LogEntry entry) {
-        if (isFromHere(entry)) {
+    void markAppended(LogEntry entry) {
+        if (isLocal(entry)) {
             inLog.replace(entry.sequence(), true);
         }
     }
 
-    boolean isFromHere(LogEntry entry) {
+    boolean isLocal(LogEntry entry) {
         return entry.incarnation() == incarnation && entry.origin().equals(node);
     }
 
@@ -38,7 +38,7 @@ final class LocalAppends {
         return inLog.getOrDefault(sequence, false);
     }
 
-    void forget(long sequence) {
+    void unregister(long sequence) {
         inLog.remove(sequence);
     }
 }

@@ -25,35 +25,35 @@ import org.slf4j.LoggerFactory;
 final class MembershipCheck {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipCheck.class);
-    private static final Duration BOUND = Duration.ofSeconds(10);
-    private static final Duration ANSWER = Duration.ofSeconds(1);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final NodeIdentity identity;
-    private final Wire wire;
+    private final RaftTransport transport;
     private final Halt halt;
-    private final AtomicBoolean judging = new AtomicBoolean();
+    private final AtomicBoolean checkingClose = new AtomicBoolean();
 
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean wasMember;
     private volatile boolean removed;
     private volatile boolean stopping;
 
-    MembershipCheck(NodeIdentity identity, Wire wire, Halt halt) {
+    MembershipCheck(NodeIdentity identity, RaftTransport transport, Halt halt) {
         this.identity = identity;
-        this.wire = wire;
+        this.transport = transport;
         this.halt = halt;
     }
 
     /** Called once the node has started. */
-    void started(RaftServer.Division started) throws IOException {
-        division = started;
+    void onStarted(RaftServer.Division startedDivision) throws IOException {
+        division = startedDivision;
         wasMember = identity.wasMember();
-        if (isIn(started)) {
-            noteMember(started);
+        if (isMember(startedDivision)) {
+            markMember(startedDivision);
         } else if (wasMember) {
             // The entry that removed this node may never have been committed.
-            Thread.ofVirtual().name("membershipCheck").start(this::askUntilTold);
+            Thread.ofVirtual().name("membershipCheck").start(this::pollUntilResolved);
         }
     }
 
@@ -62,8 +62,8 @@ final class MembershipCheck {
     }
 
     /** Whether this class alone is responsible for handling a log that has closed itself. */
-    boolean decides() {
-        return removed || judging.get();
+    boolean isHandlingClose() {
+        return removed || checkingClose.get();
     }
 
     /** Whether this node has never learned from a leader that it is a member. */
@@ -72,94 +72,94 @@ final class MembershipCheck {
     }
 
     /** Marks the start of shutdown, after which nothing is queried or halted. */
-    void stopping() {
+    void markStopping() {
         stopping = true;
     }
 
     /** Called after a membership change was applied. */
-    void membersChanged() throws IOException {
-        RaftServer.@Nullable Division known = division;
-        if (known == null) {
+    void onMembersChanged() throws IOException {
+        RaftServer.@Nullable Division current = division;
+        if (current == null) {
             return;
         }
-        if (isIn(known)) {
-            noteMember(known);
+        if (isMember(current)) {
+            markMember(current);
         } else if (wasMember) {
-            noteRemoval(known);
+            markRemoved(current);
         }
     }
 
-    private void noteMember(RaftServer.Division known) throws IOException {
-        if (known.getRaftConf().getCurrentPeers().isEmpty()) {
+    private void markMember(RaftServer.Division current) throws IOException {
+        if (current.getRaftConf().getCurrentPeers().isEmpty()) {
             // This is the initial configuration, before any leader has sent the group.
             return;
         }
-        identity.member();
+        identity.markMember();
         wasMember = true;
         // Use another thread: the holder of the required lock may be waiting for this one.
-        Thread.ofVirtual().name("standby").start(() -> StandbyRole.assume(known));
+        Thread.ofVirtual().name("standby").start(() -> StandbyRole.assume(current));
     }
 
-    private void noteRemoval(RaftServer.Division known) {
+    private void markRemoved(RaftServer.Division current) {
         if (!removed) {
             removed = true;
             LOGGER.atWarn()
-                    .addKeyValue("node", known.getId())
+                    .addKeyValue("node", current.getId())
                     .log("This node is no longer a member of its cluster and can be shut down");
         }
     }
 
     /** Called when Ratis has closed the log without being requested to. */
-    void closedByItself() {
-        if (judging.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("membershipCheck").start(this::judge);
+    void onUnexpectedClose() {
+        if (checkingClose.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("membershipCheck").start(this::haltUnlessRemoved);
         }
     }
 
-    private void judge() {
-        RaftServer.@Nullable Division known = division;
+    private void haltUnlessRemoved() {
+        RaftServer.@Nullable Division current = division;
         try {
-            if (known != null && leaderSaysRemoved(known, BOUND)) {
-                noteRemoval(known);
+            if (current != null && isRemovalConfirmed(current, CHECK_TIMEOUT)) {
+                markRemoved(current);
                 return;
             }
-        } catch (RuntimeException | Error unjudged) {
-            halt.halt("The Raft log closed itself, and no member could be queried for the reason", unjudged);
+        } catch (RuntimeException | Error e) {
+            halt.halt("The Raft log closed itself, and no member could be queried for the reason", e);
             return;
         }
         halt.halt("the log closed itself", null);
     }
 
-    private void askUntilTold() {
-        RaftServer.@Nullable Division known = division;
-        while (known != null && !stopping && !isIn(known)) {
+    private void pollUntilResolved() {
+        RaftServer.@Nullable Division current = division;
+        while (current != null && !stopping && !isMember(current)) {
             try {
-                if (leaderSaysRemoved(known, BOUND)) {
-                    noteRemoval(known);
+                if (isRemovalConfirmed(current, CHECK_TIMEOUT)) {
+                    markRemoved(current);
                     return;
                 }
-            } catch (RuntimeException | Error unanswered) {
+            } catch (RuntimeException | Error e) {
                 LOGGER.atError()
-                        .setCause(unanswered)
+                        .setCause(e)
                         .log("The membership check of this node failed and will be retried");
-                LockSupport.parkNanos(PAUSE.toNanos());
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             }
         }
     }
 
-    private boolean leaderSaysRemoved(RaftServer.Division known, Duration bound) {
-        List<RaftPeer> others = new ArrayList<>(known.getRaftConf().getAllPeers());
-        others.removeIf(peer -> peer.getId().equals(known.getId()));
-        Deadline end = Deadline.in(others.isEmpty() ? Duration.ZERO : bound);
-        try (Administration admin = new Administration(known.getGroup().getGroupId(), wire, ANSWER)) {
-            while (!end.isOver() && !stopping) {
+    private boolean isRemovalConfirmed(RaftServer.Division current, Duration timeout) {
+        List<RaftPeer> others = new ArrayList<>(current.getRaftConf().getAllPeers());
+        others.removeIf(peer -> peer.getId().equals(current.getId()));
+        Deadline deadline = Deadline.after(others.isEmpty() ? Duration.ZERO : timeout);
+        try (RaftAdminClient admin = new RaftAdminClient(current.getGroup().getGroupId(), transport, REQUEST_TIMEOUT)) {
+            while (!deadline.isExpired() && !stopping) {
                 for (RaftPeer peer : others) {
-                    @Nullable MembershipView group = ask(admin, peer);
-                    if (group != null && group.settled()) {
-                        return group.member(known.getId().toString()) == null;
+                    @Nullable MembershipView view = queryMembership(admin, peer);
+                    if (view != null && view.stable()) {
+                        return view.member(current.getId().toString()) == null;
                     }
                 }
-                Thread.sleep(PAUSE);
+                Thread.sleep(RETRY_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -167,19 +167,19 @@ final class MembershipCheck {
         return false;
     }
 
-    private static @Nullable MembershipView ask(Administration admin, RaftPeer peer) {
+    private static @Nullable MembershipView queryMembership(RaftAdminClient admin, RaftPeer peer) {
         try {
-            Optional<MembershipView> group = admin.ask(peer);
-            return group.orElse(null);
-        } catch (IOException silent) {
+            Optional<MembershipView> view = admin.queryMembership(peer);
+            return view.orElse(null);
+        } catch (IOException unreachable) {
             return null;
         }
     }
 
     /** Whether the node is a member. During a membership change, the new configuration counts. */
-    private static boolean isIn(RaftServer.Division known) {
+    private static boolean isMember(RaftServer.Division current) {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .flatMap(role -> known.getRaftConf().getCurrentPeers(role).stream())
-                .anyMatch(peer -> peer.getId().equals(known.getId()));
+                .flatMap(role -> current.getRaftConf().getCurrentPeers(role).stream())
+                .anyMatch(peer -> peer.getId().equals(current.getId()));
     }
 }

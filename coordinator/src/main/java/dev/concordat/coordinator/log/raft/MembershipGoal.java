@@ -13,13 +13,13 @@ sealed interface MembershipGoal {
     /**
      * Returns the next step, given the current membership.
      *
-     * @param watched how long the group has been observed. Only nodes that responded to the leader in that time count
+     * @param observedFor how long the group has been observed. Only nodes that responded to the leader in that time count
      *     as alive
      */
-    MembershipStep next(MembershipView group, Duration watched);
+    MembershipStep next(MembershipView view, Duration observedFor);
 
     /** How long a node may take to respond before it counts as dead. Long enough for an election. */
-    Duration PATIENCE = Duration.ofSeconds(2);
+    Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Returns the node that the change concerns. */
     String node();
@@ -29,7 +29,7 @@ sealed interface MembershipGoal {
      *
      * @param caughtUpAt the entry that a standby must have before it is promoted
      */
-    record Seated(RaftOptions.Member member, boolean votes, long caughtUpAt) implements MembershipGoal {
+    record AssignRole(RaftOptions.Member member, boolean asVoter, long caughtUpAt) implements MembershipGoal {
 
         @Override
         public String node() {
@@ -37,108 +37,108 @@ sealed interface MembershipGoal {
         }
 
         @Override
-        public MembershipStep next(MembershipView group, Duration watched) {
-            RaftOptions.Member known = group.member(node());
-            if (known == null) {
+        public MembershipStep next(MembershipView view, Duration observedFor) {
+            RaftOptions.Member existing = view.member(node());
+            if (existing == null) {
                 // Add it as a standby first: a node that is far behind must not count in any majority.
-                return new MembershipStep.Set(group.voters(), MembershipView.with(group.standbys(), member));
+                return new MembershipStep.SetMembers(view.voters(), MembershipView.with(view.standbys(), member));
             }
-            if (!known.equals(member)) {
-                return new MembershipStep.Refuse(node() + " has the address " + known.address() + ", not "
+            if (!existing.equals(member)) {
+                return new MembershipStep.Refuse(node() + " has the address " + existing.address() + ", not "
                         + member.address() + ": remove it and add the new node under another name");
             }
-            boolean voter = group.voter(node()) != null;
-            if (voter == votes) {
-                return new MembershipStep.Arrived();
+            boolean voter = view.voter(node()) != null;
+            if (voter == asVoter) {
+                return new MembershipStep.Reached();
             }
-            return votes ? promote(group) : demote(group, watched);
+            return asVoter ? promote(view) : demote(view, observedFor);
         }
 
-        private MembershipStep promote(MembershipView group) {
-            if (group.commitOf(node()) < caughtUpAt) {
+        private MembershipStep promote(MembershipView view) {
+            if (view.commitOf(node()) < caughtUpAt) {
                 return new MembershipStep.Wait(node() + " is a standby and has caught up to entry "
-                        + group.commitOf(node()) + " of " + caughtUpAt);
+                        + view.commitOf(node()) + " of " + caughtUpAt);
             }
-            return new MembershipStep.Set(MembershipView.with(group.voters(), member), group.standbysWithout(node()));
+            return new MembershipStep.SetMembers(MembershipView.with(view.voters(), member), view.standbysWithout(node()));
         }
 
-        private MembershipStep demote(MembershipView group, Duration watched) {
-            MembershipStep loss = MembershipGoal.withoutVoteOf(node(), group, watched);
-            return loss instanceof MembershipStep.Arrived
-                    ? new MembershipStep.Set(group.votersWithout(node()), MembershipView.with(group.standbys(), member))
-                    : loss;
+        private MembershipStep demote(MembershipView view, Duration observedFor) {
+            MembershipStep step = MembershipGoal.checkVoterRemoval(node(), view, observedFor);
+            return step instanceof MembershipStep.Reached
+                    ? new MembershipStep.SetMembers(view.votersWithout(node()), MembershipView.with(view.standbys(), member))
+                    : step;
         }
     }
 
     /** The node is to be removed. */
-    record Gone(String node) implements MembershipGoal {
+    record RemoveMember(String node) implements MembershipGoal {
 
         @Override
-        public MembershipStep next(MembershipView group, Duration watched) {
-            if (group.standby(node) != null) {
-                return new MembershipStep.Set(group.voters(), group.standbysWithout(node));
+        public MembershipStep next(MembershipView view, Duration observedFor) {
+            if (view.standby(node) != null) {
+                return new MembershipStep.SetMembers(view.voters(), view.standbysWithout(node));
             }
-            if (group.voter(node) == null) {
+            if (view.voter(node) == null) {
                 return new MembershipStep.Absent();
             }
-            MembershipStep loss = withoutVoteOf(node, group, watched);
-            return loss instanceof MembershipStep.Arrived
-                    ? new MembershipStep.Set(group.votersWithout(node), group.standbys())
-                    : loss;
+            MembershipStep step = checkVoterRemoval(node, view, observedFor);
+            return step instanceof MembershipStep.Reached
+                    ? new MembershipStep.SetMembers(view.votersWithout(node), view.standbys())
+                    : step;
         }
     }
 
     /** The node is to be the leader. */
-    record Leading(String node) implements MembershipGoal {
+    record MakeLeader(String node) implements MembershipGoal {
 
         @Override
-        public MembershipStep next(MembershipView group, Duration watched) {
-            if (group.voter(node) == null) {
-                return group.standby(node) == null
+        public MembershipStep next(MembershipView view, Duration observedFor) {
+            if (view.voter(node) == null) {
+                return view.standby(node) == null
                         ? new MembershipStep.Absent()
                         : new MembershipStep.Refuse(
                                 node + " is a standby, and only a voter can lead: promote it first");
             }
-            if (group.leader().equals(node)) {
-                return new MembershipStep.Arrived();
+            if (view.leader().equals(node)) {
+                return new MembershipStep.Reached();
             }
-            if (group.answeredWithin(node, watched)) {
-                return new MembershipStep.HandOver(node);
+            if (view.respondedWithin(node, observedFor)) {
+                return new MembershipStep.TransferLeadership(node);
             }
-            String silence = node + " does not respond to " + group.leader() + ", which remains the leader";
-            return watched.compareTo(PATIENCE) < 0
-                    ? new MembershipStep.Wait(silence)
-                    : new MembershipStep.GiveUp(silence);
+            String reason = node + " does not respond to " + view.leader() + ", which remains the leader";
+            return observedFor.compareTo(RESPONSE_TIMEOUT) < 0
+                    ? new MembershipStep.Wait(reason)
+                    : new MembershipStep.GiveUp(reason);
         }
     }
 
     /**
-     * Returns {@link MembershipStep.Arrived} if the cluster can currently do without the voter, otherwise the next
+     * Returns {@link MembershipStep.Reached} if the cluster can currently do without the voter, otherwise the next
      * step.
      */
-    private static MembershipStep withoutVoteOf(String node, MembershipView group, Duration watched) {
-        List<RaftOptions.Member> left = group.votersWithout(node);
-        if (left.isEmpty()) {
+    private static MembershipStep checkVoterRemoval(String node, MembershipView view, Duration observedFor) {
+        List<RaftOptions.Member> remaining = view.votersWithout(node);
+        if (remaining.isEmpty()) {
             return new MembershipStep.Refuse(
                     node + " is the last voter: without it the cluster could never decide a transaction again");
         }
-        List<String> reachable = left.stream()
+        List<String> reachable = remaining.stream()
                 .map(RaftOptions.Member::node)
-                .filter(other -> group.answeredWithin(other, watched))
+                .filter(other -> view.respondedWithin(other, observedFor))
                 .toList();
-        if (reachable.size() <= left.size() / 2) {
-            if (watched.compareTo(PATIENCE) < 0 || group.ledFor().compareTo(PATIENCE) < 0) {
-                return new MembershipStep.Wait("too few voters are reachable " + group.leader());
+        if (reachable.size() <= remaining.size() / 2) {
+            if (observedFor.compareTo(RESPONSE_TIMEOUT) < 0 || view.leaderUptime().compareTo(RESPONSE_TIMEOUT) < 0) {
+                return new MembershipStep.Wait("too few voters are reachable " + view.leader());
             }
-            return new MembershipStep.Refuse("without " + node + " only " + reachable.size() + " of " + left.size()
+            return new MembershipStep.Refuse("without " + node + " only " + reachable.size() + " of " + remaining.size()
                     + " voters would be reachable, which is no majority: start the others, or first remove"
                     + " those that are permanently down");
         }
-        if (!group.leader().equals(node)) {
-            return new MembershipStep.Arrived();
+        if (!view.leader().equals(node)) {
+            return new MembershipStep.Reached();
         }
-        return new MembershipStep.HandOver(reachable.stream()
-                .max(Comparator.comparingLong(group::commitOf))
+        return new MembershipStep.TransferLeadership(reachable.stream()
+                .max(Comparator.comparingLong(view::commitOf))
                 .orElseThrow());
     }
 }

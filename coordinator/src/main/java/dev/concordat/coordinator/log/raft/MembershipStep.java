@@ -6,18 +6,18 @@ import java.util.List;
 sealed interface MembershipStep {
 
     /** The goal is reached. */
-    record Arrived() implements MembershipStep {}
+    record Reached() implements MembershipStep {}
 
     /** Set the members, which differ from the current ones by one node. */
-    record Set(List<RaftOptions.Member> voters, List<RaftOptions.Member> standbys) implements MembershipStep {
-        public Set {
+    record SetMembers(List<RaftOptions.Member> voters, List<RaftOptions.Member> standbys) implements MembershipStep {
+        public SetMembers {
             voters = List.copyOf(voters);
             standbys = List.copyOf(standbys);
         }
     }
 
     /** Transfer leadership to another node. */
-    record HandOver(String to) implements MembershipStep {}
+    record TransferLeadership(String to) implements MembershipStep {}
 
     /** Check again shortly. The reason is reported if the call times out. */
     record Wait(String reason) implements MembershipStep {}

@@ -10,36 +10,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's current view of the membership.
  *
- * @param ledFor how long it has been the leader. It knows nothing about missed responses before that
- * @param settled false while the membership is changing
+ * @param leaderUptime how long it has been the leader. It knows nothing about missed responses before that
+ * @param stable false while the membership is changing
  * @param commit the last entry known to be stored by a majority
  * @param peers the leader's data about the other nodes
- * @param newcomers nodes that are catching up and are not members yet
+ * @param joining nodes that are catching up and are not members yet
  */
 record MembershipView(
         String leader,
-        Duration ledFor,
+        Duration leaderUptime,
         List<RaftOptions.Member> voters,
         List<RaftOptions.Member> standbys,
-        boolean settled,
+        boolean stable,
         long commit,
         Map<String, Peer> peers,
-        List<RaftOptions.Member> newcomers) {
+        List<RaftOptions.Member> joining) {
 
     MembershipView {
         voters = List.copyOf(voters);
         standbys = List.copyOf(standbys);
-        newcomers = List.copyOf(newcomers);
+        joining = List.copyOf(joining);
         peers = Map.copyOf(peers);
     }
 
     /**
      * A member other than the leader.
      *
-     * @param silence the time since it last responded to the leader
+     * @param sinceLastContact the time since it last responded to the leader
      * @param commit the last entry that it knows to be stored by a majority, or -1 if unknown
      */
-    record Peer(Duration silence, long commit) {}
+    record Peer(Duration sinceLastContact, long commit) {}
 
     RaftOptions.@Nullable Member voter(String node) {
         return find(voters, node);
@@ -55,20 +55,20 @@ record MembershipView(
     }
 
     /** Describes what a membership change in progress is waiting for, as far as the leader reports it. */
-    String waitsFor() {
-        return newcomers.isEmpty()
+    String describeWait() {
+        return joining.isEmpty()
                 ? ""
                 : ": it waits for "
-                        + newcomers.stream()
+                        + joining.stream()
                                 .map(node -> node.node() + " to listen at " + node.address() + " and to catch up")
                                 .collect(Collectors.joining(", "));
     }
 
     /** Whether the node responded to the current leader within the given time. Earlier leaders do not count. */
-    boolean answeredWithin(String node, Duration time) {
+    boolean respondedWithin(String node, Duration time) {
         @Nullable Peer peer = peers.get(node);
-        Duration counts = time.compareTo(ledFor) < 0 ? time : ledFor;
-        return node.equals(leader) || (peer != null && peer.silence().compareTo(counts) < 0);
+        Duration window = time.compareTo(leaderUptime) < 0 ? time : leaderUptime;
+        return node.equals(leader) || (peer != null && peer.sinceLastContact().compareTo(window) < 0);
     }
 
     long commitOf(String node) {
@@ -87,21 +87,21 @@ record MembershipView(
     /**
      * Returns a copy with the member's actual address. A single-node cluster may have moved since its log was written.
      */
-    MembershipView withAddressOf(RaftOptions.Member moved) {
+    MembershipView withAddressOf(RaftOptions.Member updated) {
         return new MembershipView(
-                leader, ledFor, moved(voters, moved), moved(standbys, moved), settled, commit, peers, newcomers);
+                leader, leaderUptime, replace(voters, updated), replace(standbys, updated), stable, commit, peers, joining);
     }
 
-    private static List<RaftOptions.Member> moved(List<RaftOptions.Member> members, RaftOptions.Member moved) {
+    private static List<RaftOptions.Member> replace(List<RaftOptions.Member> members, RaftOptions.Member updated) {
         return members.stream()
-                .map(member -> member.node().equals(moved.node()) ? moved : member)
+                .map(member -> member.node().equals(updated.node()) ? updated : member)
                 .toList();
     }
 
-    static List<RaftOptions.Member> with(List<RaftOptions.Member> members, RaftOptions.Member one) {
-        List<RaftOptions.Member> longer = new ArrayList<>(members);
-        longer.add(one);
-        return longer;
+    static List<RaftOptions.Member> with(List<RaftOptions.Member> members, RaftOptions.Member member) {
+        List<RaftOptions.Member> extended = new ArrayList<>(members);
+        extended.add(member);
+        return extended;
     }
 
     private static List<RaftOptions.Member> without(List<RaftOptions.Member> members, String node) {

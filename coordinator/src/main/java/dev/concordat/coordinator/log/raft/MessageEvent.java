@@ -23,7 +23,7 @@ final class MessageEvent extends Event {
     @Label("Entries in it")
     int entries;
 
-    static void of(Object follower, int entries) {
+    static void emit(Object follower, int entries) {
         MessageEvent event = new MessageEvent();
         if (event.isEnabled()) {
             event.follower = follower.toString();

@@ -14,9 +14,9 @@ final class NoSpaceException extends IOException {
     }
 
     /** Returns the explanation if the leader's error was this exception, else null. Ratis transfers only its text. */
-    static @Nullable String explanation(StateMachineException said) {
-        String text = String.valueOf(said.getMessage());
-        int end = text.indexOf(": ");
-        return !text.contains(NoSpaceException.class.getName()) ? null : end < 0 ? text : text.substring(end + 2);
+    static @Nullable String explanation(StateMachineException failure) {
+        String text = String.valueOf(failure.getMessage());
+        int separator = text.indexOf(": ");
+        return !text.contains(NoSpaceException.class.getName()) ? null : separator < 0 ? text : text.substring(separator + 2);
     }
 }

@@ -39,20 +39,20 @@ final class NodeIdentity {
      */
     void check() throws IOException {
         Files.createDirectories(options.dataDir());
-        boolean log = Files.exists(options.raftDir().resolve(options.groupUuid().toString()));
+        boolean hasLog = Files.exists(options.raftDir().resolve(options.groupUuid().toString()));
         if (!Files.exists(file)) {
-            if (log) {
+            if (hasLog) {
                 throw new LogStartException(options.raftDir() + " holds a log, but " + file
                         + " does not identify its node. Restore that file from the same point in time, or" + remedy());
             }
-            requireNothingForeign();
+            requireNoForeignFiles();
             write(false, false);
             return;
         }
-        Properties found = read();
-        require(found, NODE, options.node());
-        require(found, CLUSTER, options.cluster());
-        if (!log && Boolean.parseBoolean(found.getProperty(JOINED))) {
+        Properties stored = read();
+        require(stored, NODE, options.node());
+        require(stored, CLUSTER, options.cluster());
+        if (!hasLog && Boolean.parseBoolean(stored.getProperty(JOINED))) {
             throw new LogStartException("node " + options.node() + " has taken part in cluster " + options.cluster()
                     + ", but its log in " + options.raftDir()
                     + " is gone. It could vote twice and lose what it acknowledged:" + remedy());
@@ -62,10 +62,10 @@ final class NodeIdentity {
     /**
      * Rejects a directory with unrelated files. It was probably chosen by mistake, and a cleanup would delete the log.
      */
-    private void requireNothingForeign() throws IOException {
-        try (Stream<Path> present = Files.list(options.dataDir())) {
-            List<String> foreign = present.map(path -> String.valueOf(path.getFileName()))
-                    .filter(name -> !isOurs(name) && !belongsToVolume(name))
+    private void requireNoForeignFiles() throws IOException {
+        try (Stream<Path> files = Files.list(options.dataDir())) {
+            List<String> foreign = files.map(path -> String.valueOf(path.getFileName()))
+                    .filter(name -> !isCoordinatorFile(name) && !belongsToVolume(name))
                     .sorted()
                     .toList();
             if (!foreign.isEmpty()) {
@@ -83,51 +83,51 @@ final class NodeIdentity {
     }
 
     /** Whether the coordinator may create this file before its first start has finished. */
-    private boolean isOurs(String name) {
+    private boolean isCoordinatorFile(String name) {
         return name.startsWith("node.")
                 || name.startsWith("feature.level")
-                || name.startsWith(Restoration.MARKER)
-                || name.equals(Restoration.UNFINISHED)
+                || name.startsWith(BackupRestorer.MARKER)
+                || name.equals(BackupRestorer.STAGING_DIR)
                 || name.equals(String.valueOf(options.raftDir().getFileName()));
     }
 
     /** Whether a node has been started with this directory before, or a restore created it. */
-    boolean hasTakenPart() throws IOException {
-        return Files.exists(options.raftDir()) || (Files.exists(file) && is(JOINED));
+    boolean hasParticipated() throws IOException {
+        return Files.exists(options.raftDir()) || (Files.exists(file) && isFlagSet(JOINED));
     }
 
     /** Records that the node participates from now on. */
-    synchronized void joined() throws IOException {
-        if (!is(JOINED)) {
-            write(true, is(MEMBER));
+    synchronized void markJoined() throws IOException {
+        if (!isFlagSet(JOINED)) {
+            write(true, isFlagSet(MEMBER));
         }
     }
 
     /** Records that the node has been a member. If it is not a member later, it must have been removed. */
-    synchronized void member() throws IOException {
-        if (!is(MEMBER)) {
-            write(is(JOINED), true);
+    synchronized void markMember() throws IOException {
+        if (!isFlagSet(MEMBER)) {
+            write(isFlagSet(JOINED), true);
         }
     }
 
     boolean wasMember() throws IOException {
-        return is(MEMBER);
+        return isFlagSet(MEMBER);
     }
 
-    private boolean is(String flag) throws IOException {
+    private boolean isFlagSet(String flag) throws IOException {
         return Boolean.parseBoolean(read().getProperty(flag));
     }
 
     private String remedy() {
-        return options.members().size() == 1 && !options.joins()
+        return options.members().size() == 1 && !options.joining()
                 ? " restore the whole data directory, or choose another concordat.data-dir and accept that every"
                         + " transaction of the old one is lost."
                 : " remove the node from the cluster and add it under a new concordat.node-id with an empty"
                         + " concordat.data-dir.";
     }
 
-    private void require(Properties found, String key, String expected) {
-        String value = found.getProperty(key, "");
+    private void require(Properties stored, String key, String expected) {
+        String value = stored.getProperty(key, "");
         if (key.equals(CLUSTER) && !value.equals(expected) && name(value).equals(name(expected))) {
             throw new LogStartException("the data directory " + options.dataDir() + " belongs to generation "
                     + generation(value) + " of cluster '" + name(value) + "', and this node is set to generation "

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDir this node's data directory; the log is in its subdirectory {@code raft}
  * @param members the initial voters, including this node; one member makes a single-node cluster. The membership stored
  *     in the data directory takes precedence
- * @param joins whether this node is to be added to a running cluster. It is then the only element of {@code members}
+ * @param joining whether this node is to be added to a running cluster. It is then the only element of {@code members}
  * @param snapshotEvery the number of entries after which a snapshot is written
  * @param minFreeBytes the free disk space below which new work is rejected. Below an eighth of it, the node does not
  *     start
@@ -31,7 +31,7 @@ public record RaftOptions(
         String cluster,
         Path dataDir,
         List<Member> members,
-        boolean joins,
+        boolean joining,
         long snapshotEvery,
         long minFreeBytes,
         Timing timing,
@@ -56,7 +56,7 @@ public record RaftOptions(
         if (members.stream().map(Member::node).distinct().count() != members.size()) {
             throw new IllegalArgumentException("two members have the same name in " + members);
         }
-        if (joins && members.size() != 1) {
+        if (joining && members.size() != 1) {
             throw new IllegalArgumentException("a joining node must list only itself as a member");
         }
         if (snapshotEvery < 1) {
@@ -70,13 +70,13 @@ public record RaftOptions(
     }
 
     /** Creates options with defaults for all other values. */
-    public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members, boolean joins) {
+    public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members, boolean joining) {
         return new RaftOptions(
                 node,
                 cluster,
                 dataDir,
                 members,
-                joins,
+                joining,
                 DEFAULT_SNAPSHOT_EVERY,
                 DEFAULT_MIN_FREE_BYTES,
                 Timing.DEFAULT,
@@ -85,19 +85,19 @@ public record RaftOptions(
     }
 
     /** Returns a copy with other timeouts. */
-    public RaftOptions with(Timing other) {
-        return new RaftOptions(node, cluster, dataDir, members, joins, snapshotEvery, minFreeBytes, other, clock, tls);
+    public RaftOptions withTiming(Timing other) {
+        return new RaftOptions(node, cluster, dataDir, members, joining, snapshotEvery, minFreeBytes, other, clock, tls);
     }
 
     /** Returns a copy with another disk space threshold. */
     public RaftOptions withMinFreeBytes(long bytes) {
-        return new RaftOptions(node, cluster, dataDir, members, joins, snapshotEvery, bytes, timing, clock, tls);
+        return new RaftOptions(node, cluster, dataDir, members, joining, snapshotEvery, bytes, timing, clock, tls);
     }
 
     /** Returns a copy with the given TLS context, or without TLS for null. */
     public RaftOptions withTls(@Nullable Supplier<SSLContext> other) {
         return new RaftOptions(
-                node, cluster, dataDir, members, joins, snapshotEvery, minFreeBytes, timing, clock, other);
+                node, cluster, dataDir, members, joining, snapshotEvery, minFreeBytes, timing, clock, other);
     }
 
     Member self() {
@@ -142,22 +142,22 @@ public record RaftOptions(
      *
      * @param electionMin the minimum time without a leader before it starts an election
      * @param electionMax the maximum such time
-     * @param patience how long an append or a read tries to reach a leader before it is rejected
+     * @param leaderTimeout how long an append or a read tries to reach a leader before it is rejected
      * @param appendTimeout how long an append may take before it fails as indeterminate
      */
-    public record Timing(Duration electionMin, Duration electionMax, Duration patience, Duration appendTimeout) {
+    public record Timing(Duration electionMin, Duration electionMax, Duration leaderTimeout, Duration appendTimeout) {
 
-        private static final Duration ELECTION = Duration.ofMillis(300);
+        private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofMillis(300);
 
         /** The defaults: failover usually takes less than a second, and calls return within five seconds. */
-        public static final Timing DEFAULT = electing(ELECTION);
+        public static final Timing DEFAULT = withElectionTimeout(DEFAULT_ELECTION_TIMEOUT);
 
         /**
          * Creates timeouts with an election timeout of one to two times the given time, and defaults for the rest.
          * Ratis checks the clock once per timeout and so waits up to one timeout longer, which keeps two nodes from
          * becoming candidates simultaneously.
          */
-        public static Timing electing(Duration election) {
+        public static Timing withElectionTimeout(Duration election) {
             return new Timing(election, election.multipliedBy(2), Duration.ofSeconds(2), Duration.ofSeconds(5));
         }
 
@@ -165,7 +165,7 @@ public record RaftOptions(
             if (electionMin.isZero() || electionMin.isNegative() || electionMin.compareTo(electionMax) >= 0) {
                 throw new IllegalArgumentException("election timeouts are positive, the shorter one first");
             }
-            if (appendTimeout.compareTo(patience) < 0) {
+            if (appendTimeout.compareTo(leaderTimeout) < 0) {
                 throw new IllegalArgumentException("append-timeout must be at least patience");
             }
         }

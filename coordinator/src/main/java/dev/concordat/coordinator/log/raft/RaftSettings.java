@@ -38,7 +38,7 @@ final class RaftSettings {
 
     static RaftGroup group(RaftOptions options) {
         RaftGroupId id = RaftGroupId.valueOf(options.groupUuid());
-        if (options.joins()) {
+        if (options.joining()) {
             // Start as a listener without a group, which neither requests nor grants votes until a leader adds it.
             return RaftGroup.valueOf(id, peer(options.self(), RaftPeerRole.LISTENER));
         }
@@ -50,27 +50,27 @@ final class RaftSettings {
         return peer(member, RaftPeerRole.FOLLOWER);
     }
 
-    private static RaftPeer peer(RaftOptions.Member member, RaftPeerRole startsAs) {
+    private static RaftPeer peer(RaftOptions.Member member, RaftPeerRole startupRole) {
         return RaftPeer.newBuilder()
                 .setId(RaftPeerId.valueOf(member.node()))
                 .setAddress(member.address())
-                .setStartupRole(startsAs)
+                .setStartupRole(startupRole)
                 .build();
     }
 
     static RaftProperties properties(RaftOptions options) {
         RaftProperties properties = new RaftProperties();
-        storage(properties, options);
-        snapshots(properties, options);
-        reads(properties, options);
-        elections(properties, options);
-        limits(properties);
-        members(properties);
-        network(properties, options);
+        configureStorage(properties, options);
+        configureSnapshots(properties, options);
+        configureReads(properties, options);
+        configureElections(properties, options);
+        configureLimits(properties);
+        configureMembership(properties);
+        configureNetwork(properties, options);
         return properties;
     }
 
-    private static void storage(RaftProperties properties, RaftOptions options) {
+    private static void configureStorage(RaftProperties properties, RaftOptions options) {
         // The default is under /tmp, which is not persistent.
         RaftServerConfigKeys.setStorageDir(properties, List.of(options.raftDir().toFile()));
         // A node that starts on a full disk would halt at its first entry. The limit is far below the threshold for new
@@ -98,7 +98,7 @@ final class RaftSettings {
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
-    private static void snapshots(RaftProperties properties, RaftOptions options) {
+    private static void configureSnapshots(RaftProperties properties, RaftOptions options) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, options.snapshotEvery());
         // Speeds up the start after a graceful shutdown.
@@ -110,15 +110,15 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
-    private static void reads(RaftProperties properties, RaftOptions options) {
+    private static void configureReads(RaftProperties properties, RaftOptions options) {
         // The default serves reads from a leader that may have been deposed.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // Pinned: with a leader lease, a long process pause could violate safety.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-        RaftServerConfigKeys.Read.setTimeout(properties, time(options.timing().patience()));
+        RaftServerConfigKeys.Read.setTimeout(properties, time(options.timing().leaderTimeout()));
     }
 
-    private static void elections(RaftProperties properties, RaftOptions options) {
+    private static void configureElections(RaftProperties properties, RaftOptions options) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(options.timing().electionMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(options.timing().electionMax()));
         // Pinned: a partitioned node must not depose a working leader when it comes back.
@@ -129,10 +129,10 @@ final class RaftSettings {
                 properties, time(options.timing().electionMax().multipliedBy(3)));
         // The default of 3 s would outlast several elections.
         RaftServerConfigKeys.Rpc.setRequestTimeout(
-                properties, time(options.timing().patience()));
+                properties, time(options.timing().leaderTimeout()));
     }
 
-    private static void limits(RaftProperties properties) {
+    private static void configureLimits(RaftProperties properties) {
         // All limits exceed our largest entry. An append that hits a limit is rejected.
         SizeInBytes batch = SizeInBytes.valueOf(4L * EntryCodec.MAX_BYTES);
         // Send snapshots in chunks: a follower keeps one chunk in memory, and a lost chunk is resent on its own.
@@ -145,12 +145,12 @@ final class RaftSettings {
         GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(32L * EntryCodec.MAX_BYTES));
     }
 
-    private static void members(RaftProperties properties) {
+    private static void configureMembership(RaftProperties properties) {
         // The default of three election timeouts may be too short to load a large snapshot.
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
-    private static void network(RaftProperties properties, RaftOptions options) {
+    private static void configureNetwork(RaftProperties properties, RaftOptions options) {
         // The default waits for up to a millisecond between any two messages to a follower, heartbeats among them.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // By default, a node that was down for half a minute is contacted only every five seconds, which delays its
@@ -160,7 +160,7 @@ final class RaftSettings {
         GrpcConfigKeys.Server.setHost(properties, options.self().host());
         GrpcConfigKeys.Server.setPort(properties, options.self().port());
         RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, time(options.timing().patience()));
+                properties, time(options.timing().leaderTimeout()));
     }
 
     private static TimeDuration time(Duration duration) {

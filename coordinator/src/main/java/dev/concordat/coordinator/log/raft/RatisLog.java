@@ -47,63 +47,63 @@ public final class RatisLog implements ReplicatedLog {
     private static final Logger LOGGER = LoggerFactory.getLogger(RatisLog.class);
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration BETWEEN_RELIEFS = Duration.ofSeconds(5);
+    private static final Duration TRANSFER_RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final RaftServer server;
     private final CoordinatorStateMachine machine;
     private final Replica replica;
     private final EntrySender sender;
-    private final Appending appending;
-    private final Reading reading;
+    private final RetryingAppender appender;
+    private final LinearizableReader reader;
     private final RatisRelay relay;
-    private final StatusView status;
+    private final LogStatusReader status;
     private final NodeVitals vitals;
     private final Watchdog watchdog;
-    private final Membership membership;
-    private final ExecutorService threads;
+    private final RatisMembership ratisMembership;
+    private final ExecutorService executor;
     private final Semaphore inFlight = new Semaphore(MAX_APPENDS_IN_FLIGHT);
-    private final Forwarders forwarders;
+    private final ForwardingTracker forwardingTracker;
     private volatile boolean closed;
     /** The earliest time of the next search for a node with free disk space. */
-    private volatile Deadline relief = Deadline.in(Duration.ZERO);
+    private volatile Deadline nextTransferAttempt = Deadline.after(Duration.ZERO);
 
     /** The watchdog's disk probe, and the targets of its findings. */
-    private record Watching(DiskMonitor.Probe probe, NodeVitals vitals, Halt halt) {}
+    private record WatchdogContext(DiskMonitor.DiskProbe probe, NodeVitals vitals, Halt halt) {}
 
     private RatisLog(
             RaftOptions options,
-            Wire wire,
+            RaftTransport transport,
             RaftServer server,
             RaftServer.Division division,
             CoordinatorStateMachine machine,
             Replica replica,
-            Passage passage,
+            AppendPipeline pipeline,
             MembershipCheck membershipCheck,
-            Watching watching) {
-        this.forwarders = passage.forwarders();
-        this.threads = passage.threads();
+            WatchdogContext watchdogContext) {
+        this.forwardingTracker = pipeline.forwarders();
+        this.executor = pipeline.executor();
         this.server = server;
-        this.vitals = watching.vitals();
+        this.vitals = watchdogContext.vitals();
         this.machine = machine;
         this.replica = replica;
-        this.sender = new EntrySender(server, division, passage.local(), passage.joint(), wire);
-        this.appending = new Appending(replica, passage.local(), sender, options.timing());
-        this.reading = new Reading(server, sender, replica, options.timing().patience(), threads);
-        this.relay = new RatisRelay(division, machine, wire, threads);
-        this.status = new StatusView(division, options.clock(), membershipCheck);
-        this.membership = new Membership(division, wire, options.self());
-        DiskMonitor floor = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watching.probe(), vitals);
+        this.sender = new EntrySender(server, division, pipeline.local(), pipeline.batcher(), transport);
+        this.appender = new RetryingAppender(replica, pipeline.local(), sender, options.timing());
+        this.reader = new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
+        this.relay = new RatisRelay(division, machine, transport, executor);
+        this.status = new LogStatusReader(division, options.clock(), membershipCheck);
+        this.ratisMembership = new RatisMembership(division, transport, options.self());
+        DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watchdogContext.probe(), vitals);
         HeapMonitor heap = new HeapMonitor(new OldGeneration(), vitals);
         this.watchdog = new Watchdog(
                 division,
                 replica::appliedCommands,
-                floor,
+                disk,
                 heap,
-                this::snapshotSoon,
-                this::seekRoom,
+                this::takeSnapshotAsync,
+                this::transferOnLowDisk,
                 vitals,
                 membershipCheck,
-                watching.halt());
+                watchdogContext.halt());
     }
 
     /**
@@ -124,33 +124,33 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     static RatisLog open(
-            RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskMonitor.Probe probe) {
+            RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskMonitor.DiskProbe diskProbe) {
         // Ratis exits the process if its port is in use. Here that is a startup failure like any other.
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
         ReadIndexHeartbeats.requireEachReadConfirmed();
         long incarnation = new SecureRandom().nextLong();
         Replica replica = new Replica(options.node(), incarnation, observers);
-        Passage passage = Passage.of(options, incarnation, replica);
-        Intake intake = new Intake(options.clock(), vitals, passage.local(), replica, passage.forwarders());
-        CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, intake, halt);
+        AppendPipeline pipeline = AppendPipeline.of(options, incarnation, replica);
+        EntryPreprocessor entryPreprocessor = new EntryPreprocessor(options.clock(), vitals, pipeline.local(), replica, pipeline.forwarders());
+        CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, entryPreprocessor, halt);
         try {
             NodeIdentity identity = new NodeIdentity(options);
-            Wire wire = Wire.of(options);
-            if (!options.joins() && !identity.hasTakenPart()) {
-                FirstStart.refuseIfKnown(options, wire);
+            RaftTransport transport = RaftTransport.of(options);
+            if (!options.joining() && !identity.hasParticipated()) {
+                WipedNodeCheck.refuseIfKnown(options, transport);
             }
             identity.check();
-            MembershipCheck membershipCheck = new MembershipCheck(identity, wire, halt);
-            machine.tell(membershipCheck);
-            RaftServer server = ServerStart.of(options, wire, passage, machine);
-            identity.joined();
+            MembershipCheck membershipCheck = new MembershipCheck(identity, transport, halt);
+            machine.setMembershipCheck(membershipCheck);
+            RaftServer server = RaftServerStarter.start(options, transport, pipeline, machine);
+            identity.markJoined();
             RaftServer.Division division =
                     server.getDivision(RaftSettings.group(options).getGroupId());
-            membershipCheck.started(division);
-            Watching watching = new Watching(probe, vitals, halt);
+            membershipCheck.onStarted(division);
+            WatchdogContext watchdogContext = new WatchdogContext(diskProbe, vitals, halt);
             RatisLog log =
-                    new RatisLog(options, wire, server, division, machine, replica, passage, membershipCheck, watching);
+                    new RatisLog(options, transport, server, division, machine, replica, pipeline, membershipCheck, watchdogContext);
             log.watchdog.start();
             return log;
         } catch (LogStartException e) {
@@ -175,7 +175,7 @@ public final class RatisLog implements ReplicatedLog {
             throw new IllegalArgumentException("an entry has at least one command");
         }
         if (closed) {
-            return CompletableFuture.failedFuture(stopping());
+            return CompletableFuture.failedFuture(stoppingException());
         }
         if (!inFlight.tryAcquire()) {
             return CompletableFuture.failedFuture(
@@ -183,23 +183,23 @@ public final class RatisLog implements ReplicatedLog {
         }
         List<Command> copy = List.copyOf(commands);
         try {
-            return CompletableFuture.supplyAsync(() -> appending.append(copy), threads)
+            return CompletableFuture.supplyAsync(() -> appender.append(copy), executor)
                     .whenComplete((replies, failure) -> inFlight.release());
         } catch (RejectedExecutionException closedMeanwhile) {
             inFlight.release();
-            return CompletableFuture.failedFuture(stopping());
+            return CompletableFuture.failedFuture(stoppingException());
         }
     }
 
     @Override
     public CompletableFuture<CoordinatorState> read() {
         if (closed) {
-            return CompletableFuture.failedFuture(stopping());
+            return CompletableFuture.failedFuture(stoppingException());
         }
         try {
-            return reading.read();
+            return reader.read();
         } catch (RejectedExecutionException closedMeanwhile) {
-            return CompletableFuture.failedFuture(stopping());
+            return CompletableFuture.failedFuture(stoppingException());
         }
     }
 
@@ -209,8 +209,8 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public boolean isAskedByOthers() {
-        return forwarders.hasWork();
+    public boolean hasForwardedRequests() {
+        return forwardingTracker.hasRecentTransactions();
     }
 
     /** Returns the relay to the leader, which is closed with this log. */
@@ -220,7 +220,7 @@ public final class RatisLog implements ReplicatedLog {
 
     /** Returns the membership operations, which are usable until this log is closed. */
     public ClusterMembership membership() {
-        return membership;
+        return ratisMembership;
     }
 
     @Override
@@ -236,7 +236,7 @@ public final class RatisLog implements ReplicatedLog {
                     sender.client(),
                     server.getId(),
                     server.getGroupIds().iterator().next(),
-                    EntrySender.newCall(),
+                    EntrySender.newCallId(),
                     SNAPSHOT_TIMEOUT.toMillis(),
                     1);
             RaftClientReply reply =
@@ -254,42 +254,42 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     /** Takes a snapshot in the background, which frees the disk space of the entries that it replaces. */
-    private void snapshotSoon() {
-        threads.execute(() -> {
+    private void takeSnapshotAsync() {
+        executor.execute(() -> {
             try {
                 takeSnapshot();
-            } catch (RuntimeException | Error notNow) {
-                LOGGER.atWarn().setCause(notNow).log("Could not take a snapshot to free disk space");
+            } catch (RuntimeException | Error e) {
+                LOGGER.atWarn().setCause(e).log("Could not take a snapshot to free disk space");
             }
         });
     }
 
     /** Tries to transfer leadership to a node with free disk space. Called every second while disk space is low. */
-    private void seekRoom() {
-        if (relief.isOver() && status().role() == LogStatus.Role.LEADER) {
-            relief = Deadline.in(BETWEEN_RELIEFS);
-            threads.execute(() -> membership.leadWhereThereIsRoom(status()));
+    private void transferOnLowDisk() {
+        if (nextTransferAttempt.isExpired() && status().role() == LogStatus.RaftRole.LEADER) {
+            nextTransferAttempt = Deadline.after(TRANSFER_RETRY_INTERVAL);
+            executor.execute(() -> ratisMembership.transferToNodeWithSpace(status()));
         }
     }
 
     @Override
     public void close() {
         if (!closed) {
-            handOverBeforeStop();
-            end();
+            transferLeadershipBeforeStop();
+            shutdown();
         }
     }
 
     /** Stops without notifying the other nodes. */
-    void end() {
+    void shutdown() {
         closed = true;
         watchdog.close();
-        machine.stopping();
-        try (threads;
+        machine.markStopping();
+        try (executor;
                 sender;
                 relay) {
             server.close();
-            threads.shutdownNow();
+            executor.shutdownNow();
         } catch (IOException e) {
             throw new LogIndeterminateException("The Raft log did not close cleanly", e);
         }
@@ -301,11 +301,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     /** Transfers leadership, so that the other nodes and their callers need not wait for an election. */
-    void handOverBeforeStop() {
-        membership.leadElsewhere(status());
+    void transferLeadershipBeforeStop() {
+        ratisMembership.transferToAnyFollower(status());
     }
 
-    private static LogRefusedException stopping() {
+    private static LogRefusedException stoppingException() {
         return new LogRefusedException(Reason.UNAVAILABLE, "this node is stopping");
     }
 }

@@ -40,26 +40,26 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
 
     private final RaftServer.Division division;
     private final CoordinatorStateMachine machine;
-    private final Executor threads;
+    private final Executor executor;
     private final ClientId client = ClientId.randomId();
     private final RaftClientRpc rpc;
 
     /** Counts connections, so that of many requests that fail together only the first one reconnects. */
-    private final AtomicLong connection = new AtomicLong();
+    private final AtomicLong connectionGeneration = new AtomicLong();
 
-    RatisRelay(RaftServer.Division division, CoordinatorStateMachine machine, Wire wire, Executor threads) {
+    RatisRelay(RaftServer.Division division, CoordinatorStateMachine machine, RaftTransport transport, Executor executor) {
         this.division = division;
         this.machine = machine;
-        this.threads = threads;
-        RaftProperties properties = new RaftProperties(wire.properties());
+        this.executor = executor;
+        RaftProperties properties = new RaftProperties(transport.properties());
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, STREAM_TIMEOUT);
-        this.rpc = wire.with(properties).client(client);
+        this.rpc = transport.withProperties(properties).client(client);
     }
 
     @Override
     public void serve(UnaryOperator<byte[]> handler) {
-        machine.relayTo(request -> CompletableFuture.supplyAsync(
-                () -> Message.valueOf(ByteString.copyFrom(handler.apply(request.toByteArray()))), threads));
+        machine.setRelayHandler(request -> CompletableFuture.supplyAsync(
+                () -> Message.valueOf(ByteString.copyFrom(handler.apply(request.toByteArray()))), executor));
     }
 
     @Override
@@ -71,7 +71,7 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
         if (peer == null) {
             throw new IOException("no other node is known to lead");
         }
-        long used = connection.get();
+        long generation = connectionGeneration.get();
         try {
             rpc.addRaftPeers(List.of(peer));
             RaftClientReply reply = await(rpc.sendRequestAsyncUnordered(request(peer, request)), peer, timeout);
@@ -82,11 +82,11 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             IOException failure = new IOException("no response from node " + peer.getId(), e);
             // A failed stream stays closed, and a stream to a vanished machine never fails.
-            if (connection.compareAndSet(used, used + 1)) {
-                threads.execute(() -> {
+            if (connectionGeneration.compareAndSet(generation, generation + 1)) {
+                executor.execute(() -> {
                     rpc.handleException(peer.getId(), failure, true);
                     // Requests that were sent meanwhile used the old connection too.
-                    connection.incrementAndGet();
+                    connectionGeneration.incrementAndGet();
                 });
             }
             throw failure;
@@ -96,13 +96,13 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
     /** Checks the leader less often than {@link LeaderWait}: a thousand polls may be waiting here. */
     private RaftClientReply await(Future<RaftClientReply> reply, RaftPeer leader, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Deadline end = Deadline.in(timeout);
+        Deadline deadline = Deadline.after(timeout);
         while (true) {
             try {
-                return reply.get(end.atMost(Duration.ofMillis(500)).toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException notYet) {
-                if (end.isOver() || !leader.getId().equals(division.getInfo().getLeaderId())) {
-                    throw notYet;
+                return reply.get(deadline.remainingAtMost(Duration.ofMillis(500)).toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException timedOut) {
+                if (deadline.isExpired() || !leader.getId().equals(division.getInfo().getLeaderId())) {
+                    throw timedOut;
                 }
             }
         }
@@ -113,7 +113,7 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
                 .setClientId(client)
                 .setServerId(to.getId())
                 .setGroupId(division.getGroup().getGroupId())
-                .setCallId(EntrySender.newCall())
+                .setCallId(EntrySender.newCallId())
                 .setMessage(Message.valueOf(PREFIX.concat(ByteString.copyFrom(content))))
                 .setType(RaftClientRequest.staleReadRequestType(0))
                 .build();

@@ -20,16 +20,16 @@ final class Reconnector {
     }
 
     /** Returns immediately: calls on the old connections get some seconds to complete, and are then cancelled. */
-    void reconnect(RaftPeerId peer, Runnable afterwards) {
+    void reconnect(RaftPeerId peer, Runnable onReconnected) {
         if (inProgress.add(peer)) {
-            Thread.ofVirtual().name("log-reconnect").start(() -> replace(peer, afterwards));
+            Thread.ofVirtual().name("log-reconnect").start(() -> replace(peer, onReconnected));
         }
     }
 
-    private void replace(RaftPeerId peer, Runnable afterwards) {
+    private void replace(RaftPeerId peer, Runnable onReconnected) {
         try {
             division.getRaftServer().getServerRpc().handleException(peer, new IOException("no progress"), true);
-            afterwards.run();
+            onReconnected.run();
         } finally {
             inProgress.remove(peer);
         }

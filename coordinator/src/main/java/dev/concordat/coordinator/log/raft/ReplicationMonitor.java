@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 final class ReplicationMonitor implements AutoCloseable {
 
     /** Checks without a successful probe after which the node is not ready; an election takes less. */
-    private static final int NOT_READY = 5;
+    private static final int CHECKS_UNTIL_NOT_READY = 5;
 
     /** Checks without a successful probe between two replacements of all connections. */
-    private static final int RECONNECT = 10;
+    private static final int CHECKS_PER_RECONNECT = 10;
 
-    private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration RETRY = Duration.ofMillis(200);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicationMonitor.class);
 
     private final RaftServer.Division division;
@@ -47,7 +47,7 @@ final class ReplicationMonitor implements AutoCloseable {
         this.membership = membership;
         this.probe = new LeaderProbe(division);
         this.reconnector = new Reconnector(division);
-        vitals.leaderConfirmed(false);
+        vitals.setLeaderConfirmed(false);
         this.loops = List.of(
                 Loop.start(Thread.ofPlatform().daemon().name("leader-probe"), this::probe),
                 Loop.start(Thread.ofPlatform().daemon().name("replication-monitor"), this::check));
@@ -56,38 +56,38 @@ final class ReplicationMonitor implements AutoCloseable {
     /** Returns the check interval, at least one election timeout, because heartbeats are half a timeout apart. */
     private Duration interval() {
         Duration election = Duration.ofMillis(division.properties().minRpcTimeoutMs());
-        return election.compareTo(SHORTEST_INTERVAL) > 0 ? election : SHORTEST_INTERVAL;
+        return election.compareTo(MIN_INTERVAL) > 0 ? election : MIN_INTERVAL;
     }
 
     private void probe() throws InterruptedException {
-        if (probe.succeeds()) {
-            confirmed();
+        if (probe.check()) {
+            markConfirmed();
             Thread.sleep(interval());
         } else {
-            Thread.sleep(RETRY);
+            Thread.sleep(RETRY_INTERVAL);
         }
     }
 
-    private synchronized void confirmed() {
+    private synchronized void markConfirmed() {
         unconfirmedChecks = 0;
-        vitals.leaderConfirmed(true);
+        vitals.setLeaderConfirmed(true);
     }
 
     private synchronized long countUnconfirmed() {
-        if (++unconfirmedChecks > NOT_READY) {
-            vitals.leaderConfirmed(false);
+        if (++unconfirmedChecks > CHECKS_UNTIL_NOT_READY) {
+            vitals.setLeaderConfirmed(false);
         }
         return unconfirmedChecks;
     }
 
     private void check() throws InterruptedException {
         Thread.sleep(interval());
-        boolean reconnect = countUnconfirmed() % RECONNECT == 0;
+        boolean reconnect = countUnconfirmed() % CHECKS_PER_RECONNECT == 0;
         if (division.getInfo().isLeader()) {
             checkAsLeader();
             return;
         }
-        vitals.commitIsStalled(false);
+        vitals.setCommitStalled(false);
         if (reconnect && division.getInfo().isAlive() && !membership.isRemoved()) {
             // Votes and reads use these connections too, and any node may be the next leader.
             division.getRaftConf().getAllPeers().stream()
@@ -97,8 +97,8 @@ final class ReplicationMonitor implements AutoCloseable {
     }
 
     private void checkAsLeader() {
-        Map<String, PromptAppender> appenders = LeaderControl.appenders(division).stream()
-                .map(PromptAppender.class::cast)
+        Map<String, EagerCommitAppender> appenders = LeaderControl.appenders(division).stream()
+                .map(EagerCommitAppender.class::cast)
                 .collect(Collectors.toMap(appender -> appender.getFollowerId().toString(), appender -> appender));
         LeaderPolicy.Sample sample;
         try {
@@ -107,10 +107,10 @@ final class ReplicationMonitor implements AutoCloseable {
             LOGGER.atDebug().setCause(closed).log("The log closed while it was being sampled");
             return;
         }
-        LeaderPolicy.Decision decision = policy.decide(sample);
-        vitals.commitIsStalled(decision.commitIsStalled());
-        decision.reconnect().forEach(follower -> reconnect(follower, requireNonNull(appenders.get(follower.node()))));
-        if (decision.stepDown()) {
+        LeaderPolicy.Actions actions = policy.decide(sample);
+        vitals.setCommitStalled(actions.commitStalled());
+        actions.reconnect().forEach(follower -> reconnect(follower, requireNonNull(appenders.get(follower.node()))));
+        if (actions.stepDown()) {
             LOGGER.atWarn()
                     .addKeyValue("term", sample.term())
                     .addKeyValue("last", sample.last())
@@ -120,7 +120,7 @@ final class ReplicationMonitor implements AutoCloseable {
         }
     }
 
-    private LeaderPolicy.Sample sample(Map<String, PromptAppender> appenders) {
+    private LeaderPolicy.Sample sample(Map<String, EagerCommitAppender> appenders) {
         RaftLog log = division.getRaftLog();
         return new LeaderPolicy.Sample(
                 division.getInfo().getCurrentTerm(),
@@ -131,12 +131,12 @@ final class ReplicationMonitor implements AutoCloseable {
                         .toList());
     }
 
-    private void reconnect(LeaderPolicy.Follower follower, PromptAppender appender) {
+    private void reconnect(LeaderPolicy.Follower follower, EagerCommitAppender appender) {
         // A node that is down is reported by the cluster view and its metrics.
-        (follower.responds() ? LOGGER.atWarn() : LOGGER.atDebug())
+        (follower.responsive() ? LOGGER.atWarn() : LOGGER.atDebug())
                 .addKeyValue("follower", follower.node())
                 .addKeyValue("acknowledged", follower.acknowledged())
-                .addKeyValue("responds", follower.responds())
+                .addKeyValue("responds", follower.responsive())
                 .log("Reconnecting to a follower that makes no progress");
         reconnector.reconnect(appender.getFollowerId(), appender::resendLastEntry);
     }

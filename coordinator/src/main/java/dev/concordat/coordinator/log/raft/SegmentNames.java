@@ -17,7 +17,7 @@ final class SegmentNames {
     private static final String SEGMENT = "log_";
 
     /** On any file system, directory changes further apart than this have different modification times. */
-    private static final Duration TICK = Duration.ofSeconds(2);
+    private static final Duration MTIME_RESOLUTION = Duration.ofSeconds(2);
 
     private final Path directory;
     private Set<String> names = Set.of();
@@ -32,13 +32,13 @@ final class SegmentNames {
     }
 
     /** Returns the current names. Lists the directory only if it has changed. */
-    Set<String> present() throws IOException {
-        FileTime changed = Files.getLastModifiedTime(directory);
-        if (!changed.equals(asOf)) {
-            boolean settled =
-                    Duration.between(changed.toInstant(), Instant.now()).compareTo(TICK) > 0;
+    Set<String> current() throws IOException {
+        FileTime modifiedAt = Files.getLastModifiedTime(directory);
+        if (!modifiedAt.equals(asOf)) {
+            boolean stable =
+                    Duration.between(modifiedAt.toInstant(), Instant.now()).compareTo(MTIME_RESOLUTION) > 0;
             names = list();
-            asOf = settled ? changed : null;
+            asOf = stable ? modifiedAt : null;
         }
         return names;
     }

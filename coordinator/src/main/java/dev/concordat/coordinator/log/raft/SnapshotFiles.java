@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotFiles extends SimpleStateMachineStorage {
 
-    private boolean untidy = true;
+    private boolean cleanupNeeded = true;
 
     /** Whether the last lookup found no snapshot. */
-    private volatile boolean none;
+    private volatile boolean noSnapshot;
 
     /** Writes a snapshot durably; may take long and needs no lock. */
     SingleFileSnapshotInfo write(TermIndex at, CoordinatorState state) throws IOException {
@@ -58,21 +58,21 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
      */
     @Override
     public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
-        return none ? null : super.getLatestSnapshot();
+        return noSnapshot ? null : super.getLatestSnapshot();
     }
 
     synchronized void publish(SingleFileSnapshotInfo snapshot) {
         updateLatestSnapshot(snapshot);
-        none = false;
-        untidy = true;
+        noSnapshot = false;
+        cleanupNeeded = true;
     }
 
     /** Ratis calls this after every snapshot attempt. Scans the directory only if it has a new snapshot. */
     @Override
     public synchronized void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        if (untidy) {
+        if (cleanupNeeded) {
             super.cleanupOldSnapshots(policy);
-            untidy = false;
+            cleanupNeeded = false;
         }
     }
 
@@ -85,7 +85,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     @Nullable
     CoordinatorState load() throws IOException {
         @Nullable SingleFileSnapshotInfo latest = loadLatestSnapshot();
-        none = latest == null;
+        noSnapshot = latest == null;
         if (latest == null) {
             return null;
         }

@@ -20,14 +20,14 @@ final class SnapshotWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotWriter.class);
 
     /** A state and the log position that produced it. */
-    record Point(TermIndex at, CoordinatorState state) {}
+    record Checkpoint(TermIndex at, CoordinatorState state) {}
 
     private final SnapshotFiles files;
-    private final Supplier<Point> current;
-    private final ReentrantLock writing = new ReentrantLock();
-    private volatile @Nullable SingleFileSnapshotInfo written;
+    private final Supplier<Checkpoint> current;
+    private final ReentrantLock writeLock = new ReentrantLock();
+    private volatile @Nullable SingleFileSnapshotInfo unpublished;
 
-    SnapshotWriter(SnapshotFiles files, Supplier<Point> current) {
+    SnapshotWriter(SnapshotFiles files, Supplier<Checkpoint> current) {
         this.files = files;
         this.current = current;
     }
@@ -38,35 +38,35 @@ final class SnapshotWriter {
      * @return the index of the published snapshot, or {@link RaftLog#INVALID_LOG_INDEX}
      */
     long publishOrStart() {
-        @Nullable SingleFileSnapshotInfo ready = written;
+        @Nullable SingleFileSnapshotInfo ready = unpublished;
         if (ready == null) {
-            if (!writing.isLocked()) {
+            if (!writeLock.isLocked()) {
                 // Writing takes seconds of CPU time. A virtual thread would keep a carrier thread from requests.
                 Thread.ofPlatform().daemon().name("snapshot-writer").start(this::writeQuietly);
             }
             return RaftLog.INVALID_LOG_INDEX;
         }
-        written = null;
+        unpublished = null;
         files.publish(ready);
         return ready.getIndex();
     }
 
     /** Writes a snapshot of the newest state, unless there is one; {@link #publishOrStart} will publish it. */
     void write() throws IOException {
-        writing.lock();
+        writeLock.lock();
         try {
-            Point point = current.get();
-            if (point.at().getIndex() > newest()) {
-                written = files.write(point.at(), point.state());
+            Checkpoint checkpoint = current.get();
+            if (checkpoint.at().getIndex() > newestIndex()) {
+                unpublished = files.write(checkpoint.at(), checkpoint.state());
             }
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
     /** Loads a snapshot received from the leader. */
     @FunctionalInterface
-    interface Loading {
+    interface Loader {
         void run() throws IOException;
     }
 
@@ -75,18 +75,18 @@ final class SnapshotWriter {
      * in progress and blocks new writes until the newer state is loaded, because Ratis rejects a snapshot that is older
      * than its current one.
      */
-    void install(Loading loading) throws IOException {
-        writing.lock();
+    void install(Loader loader) throws IOException {
+        writeLock.lock();
         try {
-            written = null;
-            loading.run();
+            unpublished = null;
+            loader.run();
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
-    private long newest() {
-        @Nullable SingleFileSnapshotInfo ready = written;
+    private long newestIndex() {
+        @Nullable SingleFileSnapshotInfo ready = unpublished;
         if (ready != null) {
             return ready.getIndex();
         }

@@ -18,14 +18,14 @@ final class StorageGuard {
     private static final String META = "raft-meta";
 
     private final Path directory;
-    private final BiConsumer<Path, IOException> failures;
+    private final BiConsumer<Path, IOException> failureHandler;
     private final SegmentNames segments;
     private Set<String> forced = Set.of();
 
     private StorageGuard(Path directory, Halt halt) {
         this.directory = directory;
         this.segments = new SegmentNames(directory);
-        this.failures = (file, failure) -> {
+        this.failureHandler = (file, failure) -> {
             if (String.valueOf(file.getFileName()).startsWith(META)) {
                 halt.halt(file + " cannot be written", failure);
             }
@@ -44,12 +44,12 @@ final class StorageGuard {
         DurableFiles.force(group);
         DurableFiles.force(Objects.requireNonNull(group.getParent()));
         StorageGuard guard = new StorageGuard(directory, halt);
-        AtomicFileOutputStream.onFailure(directory, guard.failures);
+        AtomicFileOutputStream.onFailure(directory, guard.failureHandler);
         return guard;
     }
 
-    void end() {
-        AtomicFileOutputStream.endOnFailure(directory, failures);
+    void close() {
+        AtomicFileOutputStream.endOnFailure(directory, failureHandler);
     }
 
     /**
@@ -57,10 +57,10 @@ final class StorageGuard {
      * thread.
      */
     void forceNewSegments() throws IOException {
-        Set<String> present = segments.present();
-        if (!present.equals(forced)) {
+        Set<String> current = segments.current();
+        if (!current.equals(forced)) {
             DurableFiles.force(directory);
-            forced = present;
+            forced = current;
         }
     }
 }

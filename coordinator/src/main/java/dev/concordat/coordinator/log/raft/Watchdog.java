@@ -32,61 +32,61 @@ final class Watchdog implements AutoCloseable {
 
     private final RaftServer.Division division;
     private final LongSupplier appliedCommands;
-    private final DiskMonitor floor;
+    private final DiskMonitor disk;
     private final HeapMonitor heap;
-    private final Runnable snapshot;
-    private final Runnable seekRoom;
+    private final Runnable requestSnapshot;
+    private final Runnable onLowDisk;
     private final NodeVitals vitals;
     private final MembershipCheck membershipCheck;
     private final Halt halt;
-    private final WatchPolicy policy = new WatchPolicy();
-    private final AtomicReference<WatchPolicy.@Nullable Sample> answer = new AtomicReference<>();
+    private final StallDetector detector = new StallDetector();
+    private final AtomicReference<StallDetector.@Nullable Sample> latestSample = new AtomicReference<>();
     private volatile boolean closed;
-    private @Nullable Loop looks;
-    private @Nullable Loop judges;
-    private @Nullable Loop collects;
+    private @Nullable Loop samplingLoop;
+    private @Nullable Loop evaluationLoop;
+    private @Nullable Loop heapLoop;
     private @Nullable ReplicationMonitor replication;
 
     /**
      * Creates a watchdog that is not started yet.
      *
-     * @param snapshot requests a snapshot and returns immediately
-     * @param seekRoom transfers leadership to a node with free disk space if this node is the leader, and returns
+     * @param requestSnapshot requests a snapshot and returns immediately
+     * @param onLowDisk transfers leadership to a node with free disk space if this node is the leader, and returns
      *     immediately
      */
     Watchdog(
             RaftServer.Division division,
             LongSupplier appliedCommands,
-            DiskMonitor floor,
+            DiskMonitor disk,
             HeapMonitor heap,
-            Runnable snapshot,
-            Runnable seekRoom,
+            Runnable requestSnapshot,
+            Runnable onLowDisk,
             NodeVitals vitals,
             MembershipCheck membershipCheck,
             Halt halt) {
         this.division = division;
         this.appliedCommands = appliedCommands;
         this.membershipCheck = membershipCheck;
-        this.floor = floor;
+        this.disk = disk;
         this.heap = heap;
-        this.snapshot = snapshot;
-        this.seekRoom = seekRoom;
+        this.requestSnapshot = requestSnapshot;
+        this.onLowDisk = onLowDisk;
         this.vitals = vitals;
         this.halt = halt;
     }
 
     Watchdog start() {
-        looks = Loop.start(Thread.ofPlatform().daemon().name("watchdog-looks"), this::look);
-        judges = Loop.start(Thread.ofPlatform().daemon().name("watchdog"), this::judge);
-        collects = Loop.start(Thread.ofPlatform().daemon().name("watchdog-heap"), this::lookAtHeap);
+        samplingLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog-looks"), this::takeSample);
+        evaluationLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog"), this::evaluate);
+        heapLoop = Loop.start(Thread.ofPlatform().daemon().name("watchdog-heap"), this::checkHeap);
         replication = new ReplicationMonitor(division, vitals, membershipCheck);
         return this;
     }
 
-    private void look() throws InterruptedException {
+    private void takeSample() throws InterruptedException {
         try {
-            lookAtDisk();
-            answer.set(sample());
+            checkDisk();
+            latestSample.set(sample());
         } catch (RuntimeException closing) {
             // Ratis throws while the log is being opened, replaced or closed. If that persists, no sample arrives.
             LOGGER.atDebug().setCause(closing).log("Could not check the progress of the Raft log");
@@ -98,35 +98,35 @@ final class Watchdog implements AutoCloseable {
      * Runs on its own thread, because it waits for a garbage collection, which with some collectors takes longer than
      * the log may go without a sample.
      */
-    private void lookAtHeap() throws InterruptedException {
+    private void checkHeap() throws InterruptedException {
         heap.check();
         Thread.sleep(INTERVAL);
     }
 
-    private void lookAtDisk() {
+    private void checkDisk() {
         try {
-            if (floor.check()) {
-                snapshot.run();
+            if (disk.check()) {
+                requestSnapshot.run();
             }
-            if (vitals.diskIsLow()) {
-                seekRoom.run();
+            if (vitals.isDiskLow()) {
+                onLowDisk.run();
             }
         } catch (IOException e) {
             LOGGER.atDebug().setCause(e).log("Could not read the free disk space");
         }
     }
 
-    private WatchPolicy.Sample sample() {
+    private StallDetector.Sample sample() {
         RaftLog log = division.getRaftLog();
         DivisionInfo info = division.getInfo();
         boolean open = info.isAlive();
         long applied = info.getLastAppliedIndex();
-        long known = division.getCommitInfos().stream()
+        long highestCommit = division.getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .max()
                 .orElse(applied);
-        vitals.behind(Math.max(0, known - applied));
-        return new WatchPolicy.Sample(
+        vitals.setApplyLag(Math.max(0, highestCommit - applied));
+        return new StallDetector.Sample(
                 open ? log.getNextIndex() - 1 : log.getFlushIndex(),
                 log.getFlushIndex(),
                 log.getLastCommittedIndex(),
@@ -135,22 +135,22 @@ final class Watchdog implements AutoCloseable {
                 division.getStateMachine().getLifeCycleState() != LifeCycle.State.RUNNING);
     }
 
-    private void judge() throws InterruptedException {
+    private void evaluate() throws InterruptedException {
         Thread.sleep(INTERVAL);
-        policy.recordAppliedCommands(appliedCommands.getAsLong());
-        WatchPolicy.Progress progress = policy.look(answer.getAndSet(null));
+        detector.recordAppliedCommands(appliedCommands.getAsLong());
+        StallDetector.Progress progress = detector.evaluate(latestSample.getAndSet(null));
         // The log of a removed node has stopped permanently, and the node stays up to report its removal.
-        judge(membershipCheck.decides() ? new WatchPolicy.Progress.Moving() : progress);
+        handleProgress(membershipCheck.isHandlingClose() ? new StallDetector.Progress.Moving() : progress);
     }
 
-    private void judge(WatchPolicy.Progress progress) {
+    private void handleProgress(StallDetector.Progress progress) {
         switch (progress) {
-            case WatchPolicy.Progress.Moving moving -> vitals.stuck(null);
-            case WatchPolicy.Progress.Suspect suspect -> vitals.stuck(suspect.what());
-            case WatchPolicy.Progress.Stuck stuck -> {
-                vitals.stuck(stuck.what());
+            case StallDetector.Progress.Moving moving -> vitals.setStuckReason(null);
+            case StallDetector.Progress.Suspect suspect -> vitals.setStuckReason(suspect.describe());
+            case StallDetector.Progress.Stuck stuck -> {
+                vitals.setStuckReason(stuck.describe());
                 if (!closed) {
-                    halt.halt("the log is stuck: " + stuck.what(), null);
+                    halt.halt("the log is stuck: " + stuck.describe(), null);
                 }
             }
         }
@@ -160,7 +160,7 @@ final class Watchdog implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Stream.of(looks, judges, collects).filter(Objects::nonNull).forEach(Loop::close);
+        Stream.of(samplingLoop, evaluationLoop, heapLoop).filter(Objects::nonNull).forEach(Loop::close);
         if (replication != null) {
             replication.close();
         }

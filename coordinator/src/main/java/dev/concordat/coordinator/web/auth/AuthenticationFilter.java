@@ -5,7 +5,7 @@ import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.CertificateRules;
 import dev.concordat.coordinator.security.Credentials;
 import dev.concordat.coordinator.security.RateLimit;
-import dev.concordat.coordinator.security.UnprovenException;
+import dev.concordat.coordinator.security.TokenUnverifiableException;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
@@ -37,7 +37,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
     /** Paths that need no credentials, such as health, metrics, the API description and the problem pages. */
-    private static final List<String> OPEN = List.of(
+    private static final List<String> PUBLIC_PATHS = List.of(
             "/actuator/",
             "/v3/api-docs",
             "/swagger-ui",
@@ -59,22 +59,22 @@ final class AuthenticationFilter extends OncePerRequestFilter {
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        boolean open = isOpen(request);
+        boolean isPublic = isPublicPath(request);
         try {
-            Caller caller = rules.callerOf(credentials(request));
+            Caller caller = rules.authenticate(credentials(request));
             if (caller != null) {
-                Callers.note(request, caller);
+                Callers.set(request, caller);
             }
-            if (!open) {
+            if (!isPublic) {
                 admit(caller, request);
             }
         } catch (ProblemException refused) {
             writer.write(refused, request, response);
             return;
-        } catch (UnprovenException unproven) {
-            if (!open) {
+        } catch (TokenUnverifiableException unverifiable) {
+            if (!isPublic) {
                 writer.write(
-                        Problem.UNAVAILABLE.because("The token could not be verified: " + unproven.getMessage()
+                        Problem.UNAVAILABLE.because("The token could not be verified: " + unverifiable.getMessage()
                                 + ". Nothing was done: retry the request."),
                         request,
                         response);
@@ -86,12 +86,12 @@ final class AuthenticationFilter extends OncePerRequestFilter {
 
     private void admit(@Nullable Caller caller, HttpServletRequest request) {
         if (caller == null) {
-            throw Callers.unknown();
+            throw Callers.unauthenticated();
         }
         // Polls and wait reports finish work that was already admitted: throttling them would keep locks held.
         if (!request.getServletPath().equals(PollRequest.PATH)
                 && !request.getServletPath().equals(WaitsRequest.PATH)) {
-            Callers.admit(caller, limit);
+            Callers.checkRateLimit(caller, limit);
         }
     }
 
@@ -110,8 +110,8 @@ final class AuthenticationFilter extends OncePerRequestFilter {
     }
 
     /** The raw and the normalized path must both match, so that no spelling of a path bypasses this filter. */
-    private static boolean isOpen(HttpServletRequest request) {
-        return OPEN.stream()
+    private static boolean isPublicPath(HttpServletRequest request) {
+        return PUBLIC_PATHS.stream()
                 .anyMatch(prefix -> request.getRequestURI().startsWith(prefix)
                         && request.getServletPath().startsWith(prefix));
     }

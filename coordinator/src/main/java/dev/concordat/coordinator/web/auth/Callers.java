@@ -13,7 +13,7 @@ public final class Callers {
 
     private Callers() {}
 
-    static void note(HttpServletRequest request, Caller caller) {
+    static void set(HttpServletRequest request, Caller caller) {
         request.setAttribute(ATTRIBUTE, caller);
     }
 
@@ -26,7 +26,7 @@ public final class Callers {
         if (request.getAttribute(ATTRIBUTE) instanceof Caller caller) {
             return caller;
         }
-        throw unknown();
+        throw unauthenticated();
     }
 
     /**
@@ -34,14 +34,14 @@ public final class Callers {
      *
      * @throws ProblemException if the caller exceeds it
      */
-    public static void admit(Caller caller, RateLimit limit) {
-        if (!limit.admits(caller, System.nanoTime())) {
+    public static void checkRateLimit(Caller caller, RateLimit limit) {
+        if (!limit.tryAcquire(caller, System.nanoTime())) {
             throw Problem.RATE_LIMITED.because("The request rate exceeds what concordat.security.rate-limit allows for "
                     + caller.name() + ". Nothing was done: retry in a second.");
         }
     }
 
-    static ProblemException unknown() {
+    static ProblemException unauthenticated() {
         return Problem.UNAUTHENTICATED.because(
                 "Send the header Authorization: Bearer with a token of this cluster, or present a client"
                         + " certificate if server.ssl.client-auth is enabled. Nothing was done.");
@@ -52,7 +52,7 @@ public final class Callers {
      *
      * @throws ProblemException if the caller is not an operator
      */
-    public static Caller operator(HttpServletRequest request) {
+    public static Caller requireOperator(HttpServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof Caller caller && caller.isOperator()) {
             return caller;
         }

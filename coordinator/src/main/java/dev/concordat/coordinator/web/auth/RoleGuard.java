@@ -17,15 +17,15 @@ import org.springframework.web.servlet.HandlerInterceptor;
  */
 public final class RoleGuard implements HandlerInterceptor {
 
-    private static final Role[] NOBODY = {};
+    private static final Role[] NO_ROLES = {};
 
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
         Caller caller = Callers.of(request);
         if (handler instanceof HandlerMethod method) {
             AllowedTo allowed = method.getMethodAnnotation(AllowedTo.class);
-            Role[] roles = allowed == null ? NOBODY : allowed.value();
-            if (!caller.hasAny(roles)) {
+            Role[] roles = allowed == null ? NO_ROLES : allowed.value();
+            if (!caller.hasAnyRole(roles)) {
                 throw Problem.FORBIDDEN.because("This request requires the role " + names(roles)
                         + ", which the token does not have: use one that has it. Nothing was done.");
             }

@@ -24,8 +24,8 @@ import org.springframework.web.filter.OncePerRequestFilter;
 @Order(FilterOrder.SITE)
 final class SiteFilter extends OncePerRequestFilter {
 
-    private static final Set<String> READING = Set.of("GET", "HEAD");
-    private static final List<String> NO_PAGES = List.of("/v1", "/console/live");
+    private static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
+    private static final List<String> API_PATHS = List.of("/v1", "/console/live");
 
     private final SiteRules rules;
     private final ProblemWriter writer;
@@ -55,8 +55,8 @@ final class SiteFilter extends OncePerRequestFilter {
      * feed, which serves a limited number of viewers.
      */
     private static boolean isPage(HttpServletRequest request) {
-        return READING.contains(request.getMethod())
-                && NO_PAGES.stream()
+        return READ_METHODS.contains(request.getMethod())
+                && API_PATHS.stream()
                         .noneMatch(prefix -> request.getServletPath().startsWith(prefix)
                                 || request.getRequestURI().startsWith(prefix));
     }
@@ -67,7 +67,7 @@ final class SiteFilter extends OncePerRequestFilter {
                 Problem.FOREIGN_HOST.because(
                         "This node requires no token, so it accepts requests only for localhost and the host of"
                                 + " concordat.url, not for "
-                                + Texts.shown(request.getHeader(HttpHeaders.HOST))
+                                + Texts.quote(request.getHeader(HttpHeaders.HOST))
                                 + ": use one of these hosts, or set concordat.security.token-file. Nothing was done.");
             case FOREIGN_ORIGIN ->
                 Problem.FOREIGN_ORIGIN.because(

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.web.problem.ProblemAdvice;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.coordinator.web.request.FilterOrder;
-import dev.concordat.coordinator.web.request.ReadRequest;
+import dev.concordat.coordinator.web.request.BufferedRequest;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -29,37 +29,37 @@ final class AdmissionFilter extends OncePerRequestFilter {
      * The body size that counts as one call. It holds three or four batched commits, which share the request overhead
      * and so cost about as much as a single commit.
      */
-    private static final int BYTES_OF_A_CALL = 1_024;
+    private static final int BYTES_PER_PERMIT = 1_024;
 
-    private final AdmissionLimiter workload;
+    private final AdmissionLimiter limiter;
     private final ProblemWriter writer;
 
-    AdmissionFilter(AdmissionLimiter workload, ProblemWriter writer) {
-        this.workload = workload;
+    AdmissionFilter(AdmissionLimiter limiter, ProblemWriter writer) {
+        this.limiter = limiter;
         this.writer = writer;
     }
 
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
         String path = request.getServletPath();
-        boolean begins = path.equals(TRANSACTIONS)
+        boolean startsWork = path.equals(TRANSACTIONS)
                 || path.equals(COMMITS)
                 || (path.startsWith(TRANSACTIONS) && (path.endsWith("/commit") || path.endsWith("/branches")));
-        return !begins || !request.getMethod().equals("POST");
+        return !startsWork || !request.getMethod().equals("POST");
     }
 
     @Override
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
-        int calls = callsIn(request);
-        if (!workload.enter(calls)) {
-            writer.write(ProblemAdvice.problemOf(AdmissionLimiter.full()), request, response);
+        int permits = permitsFor(request);
+        if (!limiter.tryAcquire(permits)) {
+            writer.write(ProblemAdvice.problemOf(AdmissionLimiter.overloaded()), request, response);
             return;
         }
         try {
             chain.doFilter(request, response);
         } finally {
-            workload.leave(calls);
+            limiter.release(permits);
         }
     }
 
@@ -67,9 +67,9 @@ final class AdmissionFilter extends OncePerRequestFilter {
      * Returns how many permits the request needs. They are acquired together, because batches that held some permits
      * while waiting for more would block each other.
      */
-    private static int callsIn(HttpServletRequest request) {
-        return request instanceof ReadRequest read && request.getServletPath().equals(COMMITS)
-                ? Math.min(1 + read.body().length / BYTES_OF_A_CALL, AdmissionLimiter.MOST_OF_ONE)
+    private static int permitsFor(HttpServletRequest request) {
+        return request instanceof BufferedRequest buffered && request.getServletPath().equals(COMMITS)
+                ? Math.min(1 + buffered.body().length / BYTES_PER_PERMIT, AdmissionLimiter.MAX_PERMITS_PER_REQUEST)
                 : 1;
     }
 }

@@ -13,14 +13,14 @@ import org.springframework.http.HttpHeaders;
  * rejection.
  *
  * <p>Tomcat reads the status three times: before writing the headers, while writing them, and after the request. The
- * first and the last read return {@link #KEPT}.
+ * first and the last read return {@link #KEEP_ALIVE_STATUS}.
  *
  * <p>Public because Tomcat instantiates it by class name.
  */
 public final class KeepAliveProtocol extends Http11NioProtocol {
 
     /** The placeholder status of a 503 that keeps the connection open; never sent. */
-    static final int KEPT = 599;
+    static final int KEEP_ALIVE_STATUS = 599;
 
     private static final int UNAVAILABLE = 503;
 
@@ -33,11 +33,11 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
      */
     private static final int BUFFER_BYTES = 2_048;
 
-    private final ThrottlingHandler inTurn = new ThrottlingHandler(getHandler());
+    private final ThrottlingHandler throttling = new ThrottlingHandler(getHandler());
 
     /** Creates the protocol with Tomcat's default settings, except for the buffer sizes. */
     public KeepAliveProtocol() {
-        getEndpoint().setHandler(inTurn);
+        getEndpoint().setHandler(throttling);
         getEndpoint().getSocketProperties().setAppReadBufSize(BUFFER_BYTES);
         getEndpoint().getSocketProperties().setAppWriteBufSize(BUFFER_BYTES);
     }
@@ -45,7 +45,7 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
     /** Restores the real status. Tomcat calls this between its first and second read of the status. */
     @Override
     public boolean useCompression(Request request, Response response) {
-        if (response.getStatus() == KEPT) {
+        if (response.getStatus() == KEEP_ALIVE_STATUS) {
             response.setStatus(UNAVAILABLE);
             response.setNote(NOTE, true);
         }
@@ -54,22 +54,22 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
 
     @Override
     public void setAdapter(Adapter adapter) {
-        super.setAdapter(new Restoring(adapter, inTurn));
+        super.setAdapter(new KeepAliveAdapter(adapter, throttling));
     }
 
-    private record Restoring(Adapter adapter, ThrottlingHandler inTurn) implements Adapter {
+    private record KeepAliveAdapter(Adapter adapter, ThrottlingHandler throttling) implements Adapter {
 
         @Override
         public void service(Request request, Response response) throws Exception {
-            inTurn.begin();
+            throttling.onRequestStart();
             adapter.service(request, response);
             String seconds = response.getMimeHeaders().getHeader(HttpHeaders.RETRY_AFTER);
             if (seconds != null) {
-                inTurn.refused(request, seconds);
+                throttling.onRejected(request, seconds);
             }
             if (response.getNote(NOTE) != null) {
                 response.setNote(NOTE, null);
-                response.setStatus(KEPT);
+                response.setStatus(KEEP_ALIVE_STATUS);
             }
         }
 

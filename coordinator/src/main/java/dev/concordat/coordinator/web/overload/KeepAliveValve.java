@@ -21,7 +21,7 @@ public final class KeepAliveValve extends ValveBase {
                 && !response.isCommitted()
                 && response.getContentWritten() > 0
                 && !request.isAsync()) {
-            response.getCoyoteResponse().setStatus(KeepAliveProtocol.KEPT);
+            response.getCoyoteResponse().setStatus(KeepAliveProtocol.KEEP_ALIVE_STATUS);
         }
     }
 }

@@ -16,15 +16,15 @@ public final class ThrottleSchedule {
     public static final int PER_SECOND = 250 * Runtime.getRuntime().availableProcessors();
 
     /** The maximum delay. It is short because the connection may next carry an abort that others wait for. */
-    static final long LONGEST = 1_500_000_000;
+    static final long MAX_DELAY_NANOS = 1_500_000_000;
 
     /** After a quiet period, one second's worth of rejections causes no delay. */
-    private static final long BURST = 1_000_000_000;
+    private static final long BURST_NANOS = 1_000_000_000;
 
-    private static final long EACH = BURST / PER_SECOND;
+    private static final long INTERVAL_NANOS = BURST_NANOS / PER_SECOND;
 
-    private long next;
-    private boolean begun;
+    private long nextSlot;
+    private boolean started;
 
     /**
      * Returns the delay for a new connection, whose client may or may not have been rejected before. It waits while
@@ -32,26 +32,26 @@ public final class ThrottleSchedule {
      *
      * @return the delay in nanoseconds
      */
-    synchronized long ofNewcomer(long now) {
-        long last = begun ? next - now : 0;
-        return last <= 0 ? 0 : ThreadLocalRandom.current().nextLong(last / 2, last + 1);
+    synchronized long newConnectionDelay(long now) {
+        long maxDelay = started ? nextSlot - now : 0;
+        return maxDelay <= 0 ? 0 : ThreadLocalRandom.current().nextLong(maxDelay / 2, maxDelay + 1);
     }
 
     /**
      * Records a rejection.
      *
      * @param now a reading of a monotonic clock
-     * @return nanoseconds until the client's next request is read, at most {@link #LONGEST}
+     * @return nanoseconds until the client's next request is read, at most {@link #MAX_DELAY_NANOS}
      */
-    synchronized long take(long now) {
-        if (!begun || next - now < -BURST) {
-            next = now - BURST;
-            begun = true;
+    synchronized long recordRejection(long now) {
+        if (!started || nextSlot - now < -BURST_NANOS) {
+            nextSlot = now - BURST_NANOS;
+            started = true;
         }
-        next = Math.min(next - now + EACH, LONGEST) + now;
+        nextSlot = Math.min(nextSlot - now + INTERVAL_NANOS, MAX_DELAY_NANOS) + now;
         // When the schedule is full, add jitter, or clients rejected together would keep returning together.
-        return next - now == LONGEST
-                ? ThreadLocalRandom.current().nextLong(LONGEST * 3 / 4, LONGEST + 1)
-                : Math.max(0, next - now);
+        return nextSlot - now == MAX_DELAY_NANOS
+                ? ThreadLocalRandom.current().nextLong(MAX_DELAY_NANOS * 3 / 4, MAX_DELAY_NANOS + 1)
+                : Math.max(0, nextSlot - now);
     }
 }

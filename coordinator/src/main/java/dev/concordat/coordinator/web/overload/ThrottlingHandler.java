@@ -26,25 +26,25 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
      * The starter's {@code User-Agent}. The starter is exempt, because it backs off and may send other requests on the
      * same connection.
      */
-    private static final String STARTER = "concordat-starter";
+    private static final String STARTER_USER_AGENT = "concordat-starter";
 
     /** A request holds about 128 KB while it is open; this leaves a quarter of the free heap for other uses. */
     private static final long HEAP_PER_REQUEST = 170 * 1024;
 
-    private static final long HEAP_OF_IDLE_NODE = 64 * 1024 * 1024;
+    private static final long IDLE_HEAP_BYTES = 64 * 1024 * 1024;
 
     /** Keeps a burst on thousands of connections in the kernel, because its buffers would exhaust the heap. */
     private final Semaphore openRequests = new Semaphore(
-            Math.clamp((Runtime.getRuntime().maxMemory() - HEAP_OF_IDLE_NODE) / HEAP_PER_REQUEST, 512, 65_536));
+            Math.clamp((Runtime.getRuntime().maxMemory() - IDLE_HEAP_BYTES) / HEAP_PER_REQUEST, 512, 65_536));
 
     private final AbstractEndpoint.Handler<NioChannel> handler;
-    private final ThrottleSchedule turns = new ThrottleSchedule();
+    private final ThrottleSchedule schedule = new ThrottleSchedule();
 
     /** The monotonic time from which each connection may be read. New connections have no entry. */
-    private final Map<SocketWrapperBase<NioChannel>, Long> heardFrom = new ConcurrentHashMap<>();
+    private final Map<SocketWrapperBase<NioChannel>, Long> readableAt = new ConcurrentHashMap<>();
 
     /** The delay, in nanoseconds, for the connection whose request the current thread has just rejected. */
-    private final ThreadLocal<Long> unheard = ThreadLocal.withInitial(() -> 0L);
+    private final ThreadLocal<Long> pendingDelay = ThreadLocal.withInitial(() -> 0L);
 
     ThrottlingHandler(AbstractEndpoint.Handler<NioChannel> handler) {
         this.handler = handler;
@@ -54,14 +54,14 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
      * Starts another request on the current thread's connection. A request that had already arrived when the previous
      * one was rejected is not delayed: it holds buffers by then, and releasing them matters more than the schedule.
      */
-    void begin() {
-        unheard.remove();
+    void onRequestStart() {
+        pendingDelay.remove();
     }
 
     /** Records that the current thread's request was rejected with the given {@code Retry-After} seconds. */
-    void refused(Request request, String seconds) {
-        if (!STARTER.equals(request.getHeader(HttpHeaders.USER_AGENT))) {
-            unheard.set(Math.min(turns.take(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
+    void onRejected(Request request, String seconds) {
+        if (!STARTER_USER_AGENT.equals(request.getHeader(HttpHeaders.USER_AGENT))) {
+            pendingDelay.set(Math.min(schedule.recordRejection(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
         }
     }
 
@@ -70,10 +70,10 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
     public SocketState process(SocketWrapperBase<NioChannel> connection, SocketEvent event) {
         if (event == SocketEvent.OPEN_READ) {
             long now = System.nanoTime();
-            Long from = heardFrom.get(connection);
-            sleep(from == null ? turns.ofNewcomer(now) : from - now);
+            Long notBefore = readableAt.get(connection);
+            sleep(notBefore == null ? schedule.newConnectionDelay(now) : notBefore - now);
         }
-        unheard.remove();
+        pendingDelay.remove();
         SocketState state;
         openRequests.acquireUninterruptibly();
         try {
@@ -85,9 +85,9 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
             // Otherwise each idle connection keeps the buffers of its last request reachable.
             connection.setAppReadBufHandler(ApplicationBufferHandler.EMPTY);
         }
-        heardFrom.put(connection, System.nanoTime() + unheard.get());
+        readableAt.put(connection, System.nanoTime() + pendingDelay.get());
         if (connection.isClosed() || state == SocketState.CLOSED) {
-            heardFrom.remove(connection);
+            readableAt.remove(connection);
         }
         return state;
     }
@@ -102,7 +102,7 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
 
     @Override
     public void release(SocketWrapperBase<NioChannel> connection) {
-        heardFrom.remove(connection);
+        readableAt.remove(connection);
         handler.release(connection);
     }
 

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Links a forgotten outcome to the history, which may have recorded it.
  *
- * @param isKept whether this node has a history
+ * @param enabled whether this node has a history
  */
-public record HistoryLink(boolean isKept) {
+public record HistoryLink(boolean enabled) {
 
     /** Returns the transaction's path in the history, or null if the problem gets no link. */
     @Nullable
-    String from(Problem problem, @Nullable TransactionId transaction) {
-        return isKept && problem == Problem.OUTCOME_FORGOTTEN && transaction != null
+    String pathFor(Problem problem, @Nullable TransactionId transaction) {
+        return enabled && problem == Problem.OUTCOME_FORGOTTEN && transaction != null
                 ? "/v1/history/" + transaction
                 : null;
     }

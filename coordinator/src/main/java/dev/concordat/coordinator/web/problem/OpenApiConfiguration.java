@@ -39,12 +39,12 @@ class OpenApiConfiguration {
                             + " abort are idempotent and always return the same result."));
             api.setServers(List.of(new Server().url("http://127.0.0.1:8700").description("a single local node")));
             api.getComponents().addSchemas(PROBLEM, problem());
-            api.getPaths().values().forEach(path -> path.readOperations().forEach(OpenApiConfiguration::withProblems));
-            inOrder(api);
+            api.getPaths().values().forEach(path -> path.readOperations().forEach(OpenApiConfiguration::addProblemResponse));
+            sort(api);
         };
     }
 
-    private static void withProblems(Operation operation) {
+    private static void addProblemResponse(Operation operation) {
         Content content = new Content()
                 .addMediaType(
                         org.springframework.http.MediaType.APPLICATION_PROBLEM_JSON_VALUE,
@@ -83,7 +83,7 @@ class OpenApiConfiguration {
     }
 
     /** Sorts paths and tags by name, because the order in which Spring finds controllers differs between runs. */
-    private static void inOrder(OpenAPI api) {
+    private static void sort(OpenAPI api) {
         Paths paths = new Paths();
         api.getPaths().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())

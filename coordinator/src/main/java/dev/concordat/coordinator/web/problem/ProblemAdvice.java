@@ -2,9 +2,9 @@ package dev.concordat.coordinator.web.problem;
 
 import dev.concordat.coordinator.runtime.IndeterminateException;
 import dev.concordat.coordinator.runtime.LevelTooLowException;
-import dev.concordat.coordinator.runtime.NoRoomException;
+import dev.concordat.coordinator.runtime.InsufficientSpaceException;
 import dev.concordat.coordinator.runtime.OverloadedException;
-import dev.concordat.coordinator.runtime.RestoredException;
+import dev.concordat.coordinator.runtime.RecentlyRestoredException;
 import dev.concordat.coordinator.runtime.ShuttingDownException;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -34,10 +34,10 @@ public final class ProblemAdvice {
     private static final Logger LOGGER = LoggerFactory.getLogger(ProblemAdvice.class);
 
     /** Statuses for unsupported transfer codings and HTTP versions: client errors, although the codes are 5xx. */
-    private static final Set<Integer> NOT_SPOKEN = Set.of(501, 505);
+    private static final Set<Integer> UNSUPPORTED_PROTOCOL_STATUSES = Set.of(501, 505);
 
     /** The problems that describe only the request and imply nothing about a transaction. */
-    private static final Set<Problem> OF_THE_REQUEST = EnumSet.of(
+    private static final Set<Problem> REQUEST_PROBLEMS = EnumSet.of(
             Problem.INVALID_REQUEST,
             Problem.UNAUTHENTICATED,
             Problem.FORBIDDEN,
@@ -55,8 +55,8 @@ public final class ProblemAdvice {
 
     /** The client has disconnected, so no response can be sent. */
     @ExceptionHandler
-    void handle(AsyncRequestNotUsableException gone) {
-        LOGGER.atDebug().setCause(gone).log("The client closed the connection");
+    void handle(AsyncRequestNotUsableException disconnect) {
+        LOGGER.atDebug().setCause(disconnect).log("The client closed the connection");
     }
 
     @ExceptionHandler
@@ -75,16 +75,16 @@ public final class ProblemAdvice {
                 Problem.UNAVAILABLE.because(
                         "No leader could be reached, so nothing was decided by this call: retry on this node or"
                                 + " another.");
-            case RestoredException restored ->
+            case RecentlyRestoredException restored ->
                 Problem.UNAVAILABLE.because("Nothing was begun: " + restored.getMessage() + ". Retry after that time.");
             case ShuttingDownException stopping ->
                 Problem.UNAVAILABLE.because(
                         "No lock was acquired, because this node is shutting down: retry on another node.");
-            case LevelTooLowException low ->
-                Problem.UNAVAILABLE.because(low.getMessage() + " Nothing was decided by this call.");
-            case NoRoomException full ->
+            case LevelTooLowException levelTooLow ->
+                Problem.UNAVAILABLE.because(levelTooLow.getMessage() + " Nothing was decided by this call.");
+            case InsufficientSpaceException noSpace ->
                 Problem.UNAVAILABLE.because("Rejected before anything was decided, because free space is low ("
-                        + full.getMessage() + "): retry later with the same body, or on another node.");
+                        + noSpace.getMessage() + "): retry later with the same body, or on another node.");
             case OverloadedException overloaded ->
                 Problem.OVERLOADED.because("Rejected before anything was decided, because " + overloaded.getMessage()
                         + ": retry later with the same body.");
@@ -92,7 +92,7 @@ public final class ProblemAdvice {
                 Problem.OUTCOME_UNKNOWN.because(
                         "The cluster did not respond in time. The outcome is unknown: the command may or may not"
                                 + " have been applied. Retry with the same body, on this node or another.");
-            case NoResourceFoundException nothing ->
+            case NoResourceFoundException notFound ->
                 Problem.NOT_FOUND.because("There is no such path; /v3/api-docs lists the available paths.");
             case HttpRequestMethodNotSupportedException method ->
                 Problem.METHOD_NOT_ALLOWED.because(
@@ -116,13 +116,13 @@ public final class ProblemAdvice {
      * promises that nothing was decided.
      */
     static ProblemException ofStatus(int status) {
-        for (Problem problem : OF_THE_REQUEST) {
+        for (Problem problem : REQUEST_PROBLEMS) {
             if (problem.status() == status) {
                 return problem.because(
                         problem.title() + ": correct the request according to /v3/api-docs and send it again.");
             }
         }
-        return status < 500 || NOT_SPOKEN.contains(status)
+        return status < 500 || UNSUPPORTED_PROTOCOL_STATUSES.contains(status)
                 ? Problem.INVALID_REQUEST.because(
                         String.format(Locale.ROOT, "The request was refused with status %d: correct it.", status))
                 : Problem.INTERNAL_ERROR.because("The outcome is unknown: retry with the same body.");

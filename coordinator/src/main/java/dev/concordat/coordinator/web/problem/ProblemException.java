@@ -23,12 +23,12 @@ public final class ProblemException extends RuntimeException {
         this.reason = reason;
     }
 
-    public ProblemException of(TransactionId id) {
+    public ProblemException withTransaction(TransactionId id) {
         return new ProblemException(problem, detail, id, reason);
     }
 
-    public ProblemException withReason(AbortReason given) {
-        return new ProblemException(problem, detail, transaction, given);
+    public ProblemException withReason(AbortReason abortReason) {
+        return new ProblemException(problem, detail, transaction, abortReason);
     }
 
     String detail() {
@@ -48,6 +48,6 @@ public final class ProblemException extends RuntimeException {
                 detail,
                 id == null ? null : id.value(),
                 reason == null ? null : reason.wireName(),
-                link.from(problem, id));
+                link.pathFor(problem, id));
     }
 }

@@ -26,10 +26,10 @@ public final class ProblemReportValve extends ErrorReportValve {
         }
         ProblemException problem = ProblemAdvice.ofStatus(status);
         try {
-            HttpServletResponse answer = response.getResponse();
-            ProblemWriter.send(problem, mapper.writeValueAsBytes(ProblemWriter.fields(problem)), answer);
-        } catch (IOException | IllegalStateException gone) {
-            container.getLogger().debug("Could not send the problem response", gone);
+            HttpServletResponse servletResponse = response.getResponse();
+            ProblemWriter.send(problem, mapper.writeValueAsBytes(ProblemWriter.fields(problem)), servletResponse);
+        } catch (IOException | IllegalStateException e) {
+            container.getLogger().debug("Could not send the problem response", e);
         }
     }
 }

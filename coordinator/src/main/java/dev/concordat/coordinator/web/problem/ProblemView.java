@@ -23,7 +23,7 @@ record ProblemView(
         @Nullable String history) {
 
     /** Returns a copy with the older form of the type, a name and not a link, for clients that compare against it. */
-    ProblemView byName() {
+    ProblemView withLegacyType() {
         URI name = URI.create(ProblemType.NAME + ProblemType.slugOf(type.toString()));
         return new ProblemView(name, title, status, detail, transaction, reason, history);
     }

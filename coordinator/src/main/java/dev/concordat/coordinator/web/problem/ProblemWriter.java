@@ -21,7 +21,7 @@ public final class ProblemWriter {
     private static final Pattern TRANSACTION_IN_PATH =
             Pattern.compile("/v1/transactions/([0-9A-Za-z]{" + TransactionId.LENGTH + "})(/.*)?");
 
-    private static final RetryAfterPolicy CROWD = new RetryAfterPolicy();
+    private static final RetryAfterPolicy RETRY_AFTER_POLICY = new RetryAfterPolicy();
 
     private final JsonMapper mapper;
     private final HistoryLink link;
@@ -40,7 +40,7 @@ public final class ProblemWriter {
         if (view.history() != null) {
             response.setHeader(HttpHeaders.LINK, "<" + view.history() + ">; rel=\"archives\"");
         }
-        send(problem, mapper.writeValueAsBytes(isOlderStarter(request) ? view.byName() : view), response);
+        send(problem, mapper.writeValueAsBytes(isOlderStarter(request) ? view.withLegacyType() : view), response);
     }
 
     /**
@@ -58,7 +58,7 @@ public final class ProblemWriter {
         response.setStatus(problem.problem().status());
         response.setContentType(MediaType.APPLICATION_PROBLEM_JSON_VALUE);
         if (problem.problem().hasRetryAfter()) {
-            response.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(secondsUntil(problem.problem())));
+            response.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(retryAfterSeconds(problem.problem())));
         }
         if (problem.problem() == Problem.UNAUTHENTICATED) {
             response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"concordat\"");
@@ -69,8 +69,8 @@ public final class ProblemWriter {
     }
 
     /** Returns the {@code Retry-After} seconds. Except for overload this is 1, because an election takes less. */
-    private static int secondsUntil(Problem isOver) {
-        return isOver == Problem.OVERLOADED ? CROWD.secondsAway(System.nanoTime()) : 1;
+    private static int retryAfterSeconds(Problem problem) {
+        return problem == Problem.OVERLOADED ? RETRY_AFTER_POLICY.nextDelaySeconds(System.nanoTime()) : 1;
     }
 
     /** Returns the fields of a problem that concerns no transaction. */

@@ -9,14 +9,14 @@ import java.util.concurrent.ThreadLocalRandom;
 final class RetryAfterPolicy {
 
     /** The number of rejections per second that adds one second to the maximum delay. */
-    private static final int MANY = 50;
+    private static final int REJECTIONS_PER_STEP = 50;
 
-    private static final int LONGEST_SECONDS = 10;
+    private static final int MAX_SECONDS = 10;
     private static final long SECOND = 1_000_000_000;
 
-    private long since;
-    private int before;
-    private int lately;
+    private long windowStart;
+    private int previousCount;
+    private int currentCount;
 
     /**
      * Records a rejection.
@@ -24,15 +24,15 @@ final class RetryAfterPolicy {
      * @param nanos a reading of a monotonic clock
      * @return the delay in seconds, randomized so that clients rejected together do not retry together
      */
-    synchronized int secondsAway(long nanos) {
-        long passed = nanos - since;
-        if (passed >= SECOND) {
-            before = passed < 2 * SECOND ? lately : 0;
-            lately = 0;
-            since = nanos;
+    synchronized int nextDelaySeconds(long nanos) {
+        long elapsed = nanos - windowStart;
+        if (elapsed >= SECOND) {
+            previousCount = elapsed < 2 * SECOND ? currentCount : 0;
+            currentCount = 0;
+            windowStart = nanos;
         }
-        lately++;
-        int longest = Math.min(LONGEST_SECONDS, 2 + Math.max(before, lately) / MANY);
-        return ThreadLocalRandom.current().nextInt(1, longest + 1);
+        currentCount++;
+        int max = Math.min(MAX_SECONDS, 2 + Math.max(previousCount, currentCount) / REJECTIONS_PER_STEP);
+        return ThreadLocalRandom.current().nextInt(1, max + 1);
     }
 }

@@ -33,17 +33,17 @@ final class BodyLimitFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         int limit = limit(request.getServletPath());
-        long announced = request.getContentLengthLong();
-        if (announced > limit) {
+        long contentLength = request.getContentLengthLong();
+        if (contentLength > limit) {
             refuse(limit, request, response);
             return;
         }
-        byte[] body = request.getInputStream().readNBytes(announced < 0 ? limit + 1 : (int) announced);
+        byte[] body = request.getInputStream().readNBytes(contentLength < 0 ? limit + 1 : (int) contentLength);
         if (body.length > limit) {
             refuse(limit, request, response);
             return;
         }
-        chain.doFilter(new ReadRequest(request, body), response);
+        chain.doFilter(new BufferedRequest(request, body), response);
     }
 
     /** An abort gets the larger limit too, because its reason can be a whole stack trace. */

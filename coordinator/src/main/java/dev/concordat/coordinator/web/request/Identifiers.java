@@ -29,30 +29,30 @@ public final class Identifiers {
      * @throws ProblemException if it is malformed or its timestamp is too far ahead of this node's clock
      */
     public TransactionId transaction(String text) {
-        return present(valid("the transaction id in the path", text, TransactionId::parse));
+        return requireNotFuture(parse("the transaction id in the path", text, TransactionId::parse));
     }
 
     /** Returns the id, after checking that its timestamp is not too far in the future. */
-    public TransactionId present(TransactionId id) {
+    public TransactionId requireNotFuture(TransactionId id) {
         if (id.createdAtMillis() > clock.millis() + Limits.MAX_AHEAD.toMillis()) {
             throw Problem.ID_FROM_THE_FUTURE
                     .because("The timestamp in the transaction id is more than 5 minutes ahead of this node's clock:"
                             + " synchronize the clocks and generate a new id.")
-                    .of(id);
+                    .withTransaction(id);
         }
         return id;
     }
 
     public BranchId branch(String text) {
-        return valid("the branch in the path", text, BranchId::new);
+        return parse("the branch in the path", text, BranchId::new);
     }
 
     public ParticipantName participant(String text) {
-        return valid("the participant in the path", text, ParticipantName::new);
+        return parse("the participant in the path", text, ParticipantName::new);
     }
 
     public String instance(String text) {
-        return valid("the instance in the path", text, Identifiers::parseInstance);
+        return parse("the instance in the path", text, Identifiers::parseInstance);
     }
 
     /** Validates an instance name from any part of a request. */
@@ -64,12 +64,12 @@ public final class Identifiers {
         return name;
     }
 
-    /** Returns the parsed text. If it is malformed, the error message refers to it as {@code what}. */
-    public static <T> T valid(String what, String text, Function<String, T> parser) {
+    /** Returns the parsed text. If it is malformed, the error message refers to it as {@code description}. */
+    public static <T> T parse(String description, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
-            String sentence = what.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + what.substring(1);
+            String sentence = description.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + description.substring(1);
             throw Problem.INVALID_REQUEST.because(sentence + " is not usable: " + malformed.getMessage() + ".");
         }
     }

@@ -13,13 +13,13 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the fields of one JSON object in a request, each as exactly one type. Values are never coerced, null counts as
- * absent, and {@link #all} rejects fields that were not read. Not thread-safe.
+ * absent, and {@link #readStrictly} rejects fields that were not read. Not thread-safe.
  */
 public final class JsonFields {
 
     private final JsonNode object;
     private final String path;
-    private final Set<String> known = new HashSet<>();
+    private final Set<String> readFields = new HashSet<>();
 
     private JsonFields(JsonNode object, String path) {
         this.object = object;
@@ -38,22 +38,22 @@ public final class JsonFields {
     }
 
     public @Nullable String optionalText(String field, int maxLength) {
-        String value = optionalAnyText(field);
-        return value == null ? null : parsed(field, value, text -> Texts.checked(text, maxLength));
+        String value = optionalRawText(field);
+        return value == null ? null : parse(field, value, text -> Texts.validate(text, maxLength));
     }
 
-    /** A free-text reason, which is never rejected for its content or length; see {@link Texts#reason}. */
+    /** A free-text reason, which is never rejected for its content or length; see {@link Texts#sanitizeReason}. */
     public @Nullable String optionalReason(String field) {
-        String value = optionalAnyText(field);
-        return value == null ? null : Texts.reason(value);
+        String value = optionalRawText(field);
+        return value == null ? null : Texts.sanitizeReason(value);
     }
 
     /** Reads a string of any content, for a reader that validates it separately. */
-    public String anyText(String field) {
-        return required(field, optionalAnyText(field));
+    public String rawText(String field) {
+        return required(field, optionalRawText(field));
     }
 
-    public @Nullable String optionalAnyText(String field) {
+    public @Nullable String optionalRawText(String field) {
         JsonNode value = find(field);
         if (value == null) {
             return null;
@@ -71,11 +71,11 @@ public final class JsonFields {
 
     public <T> @Nullable T optionalValue(String field, Function<String, T> parser) {
         String text = optionalText(field, Texts.MAX_VALUE);
-        return text == null ? null : parsed(field, text, parser);
+        return text == null ? null : parse(field, text, parser);
     }
 
-    public @Nullable Duration optionalDuration(String field, Duration longest) {
-        return optionalValue(field, text -> Durations.parse(text, longest));
+    public @Nullable Duration optionalDuration(String field, Duration max) {
+        return optionalValue(field, text -> Durations.parse(text, max));
     }
 
     /** Reads a whole number from 0 to below {@code size}. */
@@ -110,7 +110,7 @@ public final class JsonFields {
             if (!item.isString()) {
                 throw invalid(itemField, "must be a string");
             }
-            items.add(parsed(itemField, item.stringValue(), parser));
+            items.add(parse(itemField, item.stringValue(), parser));
         }
         return items;
     }
@@ -144,20 +144,20 @@ public final class JsonFields {
             if (!item.isObject()) {
                 throw Problem.INVALID_REQUEST.because(itemPath + " must be an object.");
             }
-            items.add(new JsonFields(item, itemPath + ".").all(reader));
+            items.add(new JsonFields(item, itemPath + ".").readStrictly(reader));
         }
         return items;
     }
 
     /** Returns the reader's result, and rejects the request if it has a field that the reader did not read. */
-    public <T> T all(Function<JsonFields, T> reader) {
-        T read = reader.apply(this);
+    public <T> T readStrictly(Function<JsonFields, T> reader) {
+        T result = reader.apply(this);
         for (String name : object.propertyNames()) {
-            if (!known.contains(name)) {
-                throw invalid(Texts.shown(name), "is not known here; leave it out");
+            if (!readFields.contains(name)) {
+                throw invalid(Texts.quote(name), "is not known here; leave it out");
             }
         }
-        return read;
+        return result;
     }
 
     /** Reads a required object. */
@@ -166,11 +166,11 @@ public final class JsonFields {
         if (!value.isObject()) {
             throw invalid(field, "must be an object");
         }
-        return new JsonFields(value, path + field + ".").all(reader);
+        return new JsonFields(value, path + field + ".").readStrictly(reader);
     }
 
     private @Nullable JsonNode find(String field) {
-        known.add(field);
+        readFields.add(field);
         JsonNode value = object.get(field);
         return value == null || value.isNull() ? null : value;
     }
@@ -182,7 +182,7 @@ public final class JsonFields {
         return value;
     }
 
-    private <T> T parsed(String field, String text, Function<String, T> parser) {
+    private <T> T parse(String field, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException malformed) {
@@ -190,7 +190,7 @@ public final class JsonFields {
         }
     }
 
-    private ProblemException invalid(String field, String fault) {
-        return Problem.INVALID_REQUEST.because(path + field + " " + fault + ".");
+    private ProblemException invalid(String field, String problem) {
+        return Problem.INVALID_REQUEST.because(path + field + " " + problem + ".");
     }
 }

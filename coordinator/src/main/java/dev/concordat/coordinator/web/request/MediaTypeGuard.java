@@ -18,12 +18,12 @@ public final class MediaTypeGuard implements HandlerInterceptor {
 
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
-        String given = request.getContentType();
-        if (given != null && !given.isBlank() && !isOneType(given)) {
+        String contentType = request.getContentType();
+        if (contentType != null && !contentType.isBlank() && !isConcrete(contentType)) {
             throw Problem.UNSUPPORTED_MEDIA_TYPE.because("Send the body as Content-Type: application/json.");
         }
         if (!request.getMethod().equals("GET")
-                && !takesJson(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)))) {
+                && !acceptsJson(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)))) {
             throw Problem.NOT_ACCEPTABLE.because(
                     "Nothing was done: responses are application/json, so omit the Accept header or allow"
                             + " that type.");
@@ -31,15 +31,15 @@ public final class MediaTypeGuard implements HandlerInterceptor {
         return true;
     }
 
-    private static boolean isOneType(String given) {
+    private static boolean isConcrete(String contentType) {
         try {
-            return MediaType.parseMediaType(given).isConcrete();
+            return MediaType.parseMediaType(contentType).isConcrete();
         } catch (InvalidMediaTypeException malformed) {
             return false;
         }
     }
 
-    private static boolean takesJson(List<String> accepted) {
+    private static boolean acceptsJson(List<String> accepted) {
         try {
             List<MediaType> types = MediaType.parseMediaTypes(accepted);
             return types.isEmpty() || types.stream().anyMatch(type -> type.includes(MediaType.APPLICATION_JSON));

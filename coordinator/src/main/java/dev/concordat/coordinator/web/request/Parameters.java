@@ -10,37 +10,37 @@ import org.jspecify.annotations.Nullable;
 public final class Parameters {
 
     private static final Pattern SMALL_NUMBER = Pattern.compile("[0-9]{1,3}");
-    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
+    private static final Instant MAX_INSTANT = Instant.parse("9999-12-31T23:59:59.999Z");
 
     private Parameters() {}
 
     /** Returns the parsed parameter, or null if it is absent. */
-    public static <T> @Nullable T parsed(String parameter, @Nullable String text, Function<String, T> parser) {
-        return text == null ? null : Identifiers.valid("the query parameter " + parameter, text, parser);
+    public static <T> @Nullable T parseOptional(String parameter, @Nullable String text, Function<String, T> parser) {
+        return text == null ? null : Identifiers.parse("the query parameter " + parameter, text, parser);
     }
 
-    /** As {@link #parsed}, for a keyword that may be written in any case. */
+    /** As {@link #parseOptional}, for a keyword that may be written in any case. */
     public static <T> @Nullable T keyword(String parameter, @Nullable String text, Function<String, T> parser) {
-        return parsed(parameter, text == null ? null : Texts.keyword(text), parser);
+        return parseOptional(parameter, text == null ? null : Texts.keyword(text), parser);
     }
 
-    /** Parses a page size from 1 to {@code largest}, or returns {@code usual} if it is absent. */
-    public static int limit(@Nullable String text, int usual, int largest) {
-        Integer given = parsed("limit", text, number -> {
+    /** Parses a page size from 1 to {@code max}, or returns {@code defaultValue} if it is absent. */
+    public static int limit(@Nullable String text, int defaultValue, int max) {
+        Integer value = parseOptional("limit", text, number -> {
             int limit = SMALL_NUMBER.matcher(number).matches() ? Integer.parseInt(number) : 0;
-            if (limit < 1 || limit > largest) {
-                throw new IllegalArgumentException("it must be a number from 1 to " + largest);
+            if (limit < 1 || limit > max) {
+                throw new IllegalArgumentException("it must be a number from 1 to " + max);
             }
             return limit;
         });
-        return given == null ? usual : given;
+        return value == null ? defaultValue : value;
     }
 
     /** Parses an ISO-8601 UTC timestamp from 1970 to 9999, or returns null if it is absent. */
     public static @Nullable Instant instant(String parameter, @Nullable String text) {
-        return parsed(parameter, text, moment -> {
-            Instant instant = parse(moment);
-            if (instant.isBefore(Instant.EPOCH) || instant.isAfter(LAST)) {
+        return parseOptional(parameter, text, value -> {
+            Instant instant = parse(value);
+            if (instant.isBefore(Instant.EPOCH) || instant.isAfter(MAX_INSTANT)) {
                 throw new IllegalArgumentException("it must lie between the years 1970 and 9999");
             }
             return instant;

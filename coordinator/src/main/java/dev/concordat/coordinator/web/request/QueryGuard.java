@@ -18,24 +18,24 @@ public final class QueryGuard implements HandlerInterceptor {
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
         if (handler instanceof HandlerMethod method) {
-            Set<String> known = Arrays.stream(method.getMethodParameters())
+            Set<String> declared = Arrays.stream(method.getMethodParameters())
                     .filter(parameter -> parameter.hasParameterAnnotation(RequestParam.class))
                     .map(MethodParameter::getParameter)
                     .map(java.lang.reflect.Parameter::getName)
                     .collect(Collectors.toSet());
-            request.getParameterMap().entrySet().forEach(given -> check(given, known));
+            request.getParameterMap().entrySet().forEach(entry -> check(entry, declared));
         }
         return true;
     }
 
-    private static void check(Map.Entry<String, String[]> given, Set<String> known) {
-        if (!known.contains(given.getKey())) {
+    private static void check(Map.Entry<String, String[]> entry, Set<String> declared) {
+        if (!declared.contains(entry.getKey())) {
             throw Problem.INVALID_REQUEST.because(
-                    "The query parameter " + Texts.shown(given.getKey()) + " is not known here; leave it out.");
+                    "The query parameter " + Texts.quote(entry.getKey()) + " is not known here; leave it out.");
         }
-        if (given.getValue().length != 1) {
+        if (entry.getValue().length != 1) {
             throw Problem.INVALID_REQUEST.because(
-                    "The query parameter " + Texts.shown(given.getKey()) + " is repeated; give it once.");
+                    "The query parameter " + Texts.quote(entry.getKey()) + " is repeated; give it once.");
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.web.request;
 
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.List;
@@ -34,14 +34,14 @@ public final class StrictJson {
 
     private final Map<Class<?>, Function<JsonFields, ?>> readers;
 
-    StrictJson(List<BodyReaders> parts) {
-        Map<Class<?>, Function<JsonFields, ?>> known = new HashMap<>();
-        known.put(NoContent.class, fields -> new NoContent());
-        parts.forEach(part -> known.putAll(part.all()));
-        this.readers = Map.copyOf(known);
+    StrictJson(List<BodyReaders> providers) {
+        Map<Class<?>, Function<JsonFields, ?>> byType = new HashMap<>();
+        byType.put(NoContent.class, fields -> new NoContent());
+        providers.forEach(provider -> byType.putAll(provider.all()));
+        this.readers = Map.copyOf(byType);
     }
 
-    boolean knows(Class<?> type) {
+    boolean supports(Class<?> type) {
         return readers.containsKey(type);
     }
 
@@ -55,19 +55,19 @@ public final class StrictJson {
         if (reader == null) {
             throw new IllegalArgumentException("no reader for " + type);
         }
-        return type.cast(JsonFields.of(tree(body)).all(reader));
+        return type.cast(JsonFields.of(tree(body)).readStrictly(reader));
     }
 
     private JsonNode tree(byte[] body) {
         try {
-            return mapper.readTree(TypedText.decode(body));
+            return mapper.readTree(UserInput.decode(body));
         } catch (CharacterCodingException malformed) {
             throw Problem.INVALID_REQUEST.because("The body is not UTF-8.");
         } catch (JacksonException malformed) {
-            var at = malformed.getLocation();
-            String where = at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
+            var location = malformed.getLocation();
+            String position = location == null ? "" : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
             throw Problem.INVALID_REQUEST.because(
-                    "The body is not one well-formed JSON object without repeated keys" + where + ".");
+                    "The body is not one well-formed JSON object without repeated keys" + position + ".");
         }
     }
 }

@@ -21,8 +21,8 @@ public final class StrictJsonConverter implements HttpMessageConverter<Object> {
     }
 
     @Override
-    public boolean canRead(Class<?> type, @Nullable MediaType given) {
-        return json.knows(type) && given != null && isJson(given);
+    public boolean canRead(Class<?> type, @Nullable MediaType mediaType) {
+        return json.supports(type) && mediaType != null && isJson(mediaType);
     }
 
     /** Matches JSON in any charset, because Spring would otherwise fall back to a lenient converter. */
@@ -32,7 +32,7 @@ public final class StrictJsonConverter implements HttpMessageConverter<Object> {
     }
 
     @Override
-    public boolean canWrite(Class<?> type, @Nullable MediaType wanted) {
+    public boolean canWrite(Class<?> type, @Nullable MediaType mediaType) {
         return false;
     }
 
@@ -43,8 +43,8 @@ public final class StrictJsonConverter implements HttpMessageConverter<Object> {
 
     @Override
     public Object read(Class<?> type, HttpInputMessage message) throws IOException {
-        MediaType given = message.getHeaders().getContentType();
-        Charset charset = given == null ? null : given.getCharset();
+        MediaType mediaType = message.getHeaders().getContentType();
+        Charset charset = mediaType == null ? null : mediaType.getCharset();
         if (charset != null && !charset.equals(StandardCharsets.UTF_8)) {
             throw Problem.UNSUPPORTED_MEDIA_TYPE.because("JSON is sent in UTF-8: leave out the charset.");
         }

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.web.request;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.util.Locale;
 
 /** Limits free text in requests, so that it can be stored, logged and displayed unchanged. */
@@ -11,7 +11,7 @@ public final class Texts {
     /** The maximum length of a structured value, checked before it is parsed. */
     public static final int MAX_VALUE = 2_048;
 
-    private static final int MAX_SHOWN = 60;
+    private static final int MAX_QUOTED = 60;
 
     private Texts() {}
 
@@ -20,7 +20,7 @@ public final class Texts {
      *
      * @throws IllegalArgumentException if it is too long, or contains a control character or an unpaired surrogate
      */
-    public static String checked(String text, int maxLength) {
+    public static String validate(String text, int maxLength) {
         if (text.length() > maxLength) {
             throw new IllegalArgumentException(
                     String.format(Locale.ROOT, "it is longer than %,d characters", maxLength));
@@ -39,14 +39,14 @@ public final class Texts {
      * Makes a reason fit for storing and logging: control characters become blanks, and the text is cut at
      * {@link #MAX_REASON}. A reason is a comment on a request, so it must not make the request fail.
      */
-    public static String reason(String text) {
-        String cut = text.length() <= MAX_REASON ? text : text.substring(0, MAX_REASON - 1) + "…";
-        return cut.replaceAll("\\p{Cc}+", " ").replaceAll("\\p{Cs}", "?");
+    public static String sanitizeReason(String text) {
+        String truncated = text.length() <= MAX_REASON ? text : text.substring(0, MAX_REASON - 1) + "…";
+        return truncated.replaceAll("\\p{Cc}+", " ").replaceAll("\\p{Cs}", "?");
     }
 
     /** Normalizes a keyword to its wire form, so that {@code READ_ONLY} is read as {@code read-only}. */
     public static String keyword(String text) {
-        return TypedText.trim(text).toLowerCase(Locale.ROOT).replace('_', '-');
+        return UserInput.trim(text).toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
@@ -63,8 +63,8 @@ public final class Texts {
     }
 
     /** Quotes a caller's input for a message: truncated, and without control characters. */
-    public static String shown(String text) {
+    public static String quote(String text) {
         String printable = text.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
-        return "'" + (printable.length() <= MAX_SHOWN ? printable : printable.substring(0, MAX_SHOWN) + "…") + "'";
+        return "'" + (printable.length() <= MAX_QUOTED ? printable : printable.substring(0, MAX_QUOTED) + "…") + "'";
     }
 }

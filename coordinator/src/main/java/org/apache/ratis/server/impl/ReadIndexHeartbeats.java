@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadIndexHeartbeats {
 
     /** Maximum lifetime of a read. Callers time out earlier. */
-    private static final long LONGEST_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final List<AppendEntriesListener> waiting = new ArrayList<>();
     private @Nullable Exception failure;
@@ -49,18 +49,18 @@ public final class ReadIndexHeartbeats {
     /** Handles a follower's reply, and completes the reads that a majority has now confirmed. */
     void onAppendEntriesReply(
             LogAppender appender, AppendEntriesReplyProto reply, Predicate<Predicate<RaftPeerId>> hasMajority) {
-        takeConfirmed(appender, reply, hasMajority).forEach(AppendEntriesListener::confirmed);
+        takeConfirmed(appender, reply, hasMajority).forEach(AppendEntriesListener::confirm);
     }
 
     private synchronized List<AppendEntriesListener> takeConfirmed(
             LogAppender appender, AppendEntriesReplyProto reply, Predicate<Predicate<RaftPeerId>> hasMajority) {
         List<AppendEntriesListener> confirmed = new ArrayList<>();
-        for (Iterator<AppendEntriesListener> each = waiting.iterator(); each.hasNext(); ) {
-            AppendEntriesListener listener = each.next();
+        for (Iterator<AppendEntriesListener> iterator = waiting.iterator(); iterator.hasNext(); ) {
+            AppendEntriesListener listener = iterator.next();
             if (listener.future.isDone()) {
-                each.remove();
+                iterator.remove();
             } else if (listener.receive(appender, reply) && hasMajority.test(listener::isConfirmedBy)) {
-                each.remove();
+                iterator.remove();
                 confirmed.add(listener);
             }
         }
@@ -86,17 +86,17 @@ public final class ReadIndexHeartbeats {
         private final long commitIndex;
         private final CompletableFuture<Long> future = new CompletableFuture<>();
         /** Keyed by appender, not by follower, because an appender may be replaced and each has its own call ids. */
-        private final IdentityHashMap<LogAppender, Asked> asked = new IdentityHashMap<>();
+        private final IdentityHashMap<LogAppender, FollowerAck> acks = new IdentityHashMap<>();
 
         /** Sends a heartbeat to all followers immediately. */
         AppendEntriesListener(long commitIndex, Iterable<LogAppender> followers) {
             this.commitIndex = commitIndex;
             for (LogAppender follower : followers) {
-                asked.put(follower, new Asked(follower));
+                acks.put(follower, new FollowerAck(follower));
                 follower.triggerHeartbeat();
             }
             // The caller has timed out long before this.
-            var unused = future.orTimeout(LONGEST_SECONDS, TimeUnit.SECONDS);
+            var unused = future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
 
         /** Returns a future that completes with the commit index that may be read, or fails. */
@@ -104,7 +104,7 @@ public final class ReadIndexHeartbeats {
             return future;
         }
 
-        private void confirmed() {
+        private void confirm() {
             future.complete(commitIndex);
         }
 
@@ -113,9 +113,9 @@ public final class ReadIndexHeartbeats {
             if (!reply.getServerReply().getSuccess()) {
                 return false;
             }
-            Asked follower = asked.computeIfAbsent(appender, Asked::new);
-            long answered = reply.getServerReply().getCallId();
-            if (appender.getCallIdComparator().compare(answered, follower.firstCall) < 0) {
+            FollowerAck follower = acks.computeIfAbsent(appender, FollowerAck::new);
+            long callId = reply.getServerReply().getCallId();
+            if (appender.getCallIdComparator().compare(callId, follower.firstCallId) < 0) {
                 // An append that was being built when the read began may have replaced the heartbeat.
                 appender.triggerHeartbeat();
                 return false;
@@ -125,21 +125,21 @@ public final class ReadIndexHeartbeats {
         }
 
         private boolean isConfirmedBy(RaftPeerId peer) {
-            return asked.values().stream().anyMatch(each -> each.confirmed && each.peer.equals(peer));
+            return acks.values().stream().anyMatch(ack -> ack.confirmed && ack.peer.equals(peer));
         }
     }
 
-    private static final class Asked {
+    private static final class FollowerAck {
         private final RaftPeerId peer;
 
         /** The appender's next call id when the read began, or when the appender was first seen. */
-        private final long firstCall;
+        private final long firstCallId;
 
         private boolean confirmed;
 
-        Asked(LogAppender appender) {
+        FollowerAck(LogAppender appender) {
             this.peer = appender.getFollowerId();
-            this.firstCall = appender.getCallId();
+            this.firstCallId = appender.getCallId();
         }
     }
 }

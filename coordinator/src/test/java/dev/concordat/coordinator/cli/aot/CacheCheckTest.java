@@ -11,7 +11,7 @@ class CacheCheckTest {
 
     @Test
     void reportsAnUnusedCacheInOneLine() {
-        assertThat(CacheCheck.complaint(OPTIONS, "mixed mode"))
+        assertThat(CacheCheck.warning(OPTIONS, "mixed mode"))
                 .get()
                 .asString()
                 .startsWith("/opt/a.aot was made")
@@ -20,7 +20,7 @@ class CacheCheckTest {
 
     @Test
     void reportsNothingIfTheCacheIsUsedOrNotConfigured() {
-        assertThat(CacheCheck.complaint(OPTIONS, "mixed mode, sharing")).isEmpty();
-        assertThat(CacheCheck.complaint(List.of("-Xmx1g"), "mixed mode")).isEmpty();
+        assertThat(CacheCheck.warning(OPTIONS, "mixed mode, sharing")).isEmpty();
+        assertThat(CacheCheck.warning(List.of("-Xmx1g"), "mixed mode")).isEmpty();
     }
 }

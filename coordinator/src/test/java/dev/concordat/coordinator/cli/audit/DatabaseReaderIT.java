@@ -3,9 +3,9 @@ package dev.concordat.coordinator.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.FenceRow;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
@@ -34,7 +34,7 @@ class DatabaseReaderIT {
 
     private static final Path FENCE =
             Path.of("../db-migrations/src/main/resources/db/participant/V1__concordat_fence.sql");
-    private static final ReadBounds SMALL = new ReadBounds(3, 2, 2);
+    private static final ReadLimits SMALL = new ReadLimits(3, 2, 2);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final Database database = PostgresServer.shared().createDatabase();
@@ -48,7 +48,7 @@ class DatabaseReaderIT {
 
     /** Rolls back all prepared transactions even if one rollback fails, because the whole server shares the slots. */
     @AfterEach
-    void endWhatIsPrepared() {
+    void rollBackPrepared() {
         assertThat(prepared).allSatisfy(gid -> run("rollback prepared '" + gid + "'"));
     }
 
@@ -65,22 +65,22 @@ class DatabaseReaderIT {
     void readsAllRowsUpToTheLimit() throws SQLException {
         rows(3, "bank-1");
 
-        assertThat(reader(SMALL).recent(HOUR).fence()).hasSize(3);
-        assertThat(reader(SMALL).recent(HOUR).cutShort()).isFalse();
-        assertThat(reader(SMALL).of(transactions(3)).fence()).hasSize(3);
-        assertThat(reader(SMALL).of(transactions(3)).cutShort()).isFalse();
+        assertThat(reader(SMALL).readRecent(HOUR).fence()).hasSize(3);
+        assertThat(reader(SMALL).readRecent(HOUR).truncated()).isFalse();
+        assertThat(reader(SMALL).readByIds(transactions(3)).fence()).hasSize(3);
+        assertThat(reader(SMALL).readByIds(transactions(3)).truncated()).isFalse();
     }
 
     @Test
     void reportsTruncationAtOneRowOverTheLimit() throws SQLException {
         rows(4, "bank-1");
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
         assertThat(recent.fence()).hasSize(3);
-        assertThat(recent.cutShort()).isTrue();
-        DatabaseReading asked = reader(SMALL).of(transactions(4));
-        assertThat(asked.fence()).hasSize(3);
-        assertThat(asked.cutShort()).isTrue();
+        assertThat(recent.truncated()).isTrue();
+        DatabaseReading requested = reader(SMALL).readByIds(transactions(4));
+        assertThat(requested.fence()).hasSize(3);
+        assertThat(requested.truncated()).isTrue();
     }
 
     @Test
@@ -89,7 +89,7 @@ class DatabaseReaderIT {
         run("update concordat_fence set created_at = now() - interval '10 minutes' where transaction_id = '" + id(2)
                 + "'");
 
-        assertThat(reader(SMALL).recent(HOUR).fence())
+        assertThat(reader(SMALL).readRecent(HOUR).fence())
                 .extracting(row -> row.name().transaction())
                 .doesNotContain(id(2))
                 .hasSize(3);
@@ -99,13 +99,13 @@ class DatabaseReaderIT {
     void splitsManyTransactionsIntoSeveralQueries() throws SQLException {
         rows(2_500, "bank-1");
 
-        DatabaseReading asked = reader(ReadBounds.USUAL).of(transactions(2_500));
+        DatabaseReading requested = reader(ReadLimits.DEFAULT).readByIds(transactions(2_500));
 
-        assertThat(asked.fence())
+        assertThat(requested.fence())
                 .extracting(FenceRow::name)
                 .doesNotHaveDuplicates()
                 .hasSize(2_500);
-        assertThat(asked.cutShort()).isFalse();
+        assertThat(requested.truncated()).isFalse();
     }
 
     @Test
@@ -115,7 +115,7 @@ class DatabaseReaderIT {
         run("update concordat_fence set created_at = now() - interval '2 hours' where transaction_id = '" + id(1)
                 + "'");
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
 
         assertThat(recent.fence()).extracting(row -> row.name().transaction()).containsExactly(id(2));
         assertThat(recent.foreignRows()).isOne();
@@ -128,11 +128,11 @@ class DatabaseReaderIT {
         rows(1, "bank-2");
         run("update concordat_fence set created_at = now() - interval '2 days'");
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
 
         assertThat(recent.fence()).isEmpty();
         assertThat(recent.participants()).containsExactly("bank-1", "bank-2");
-        assertThat(recent.cutShort()).isFalse();
+        assertThat(recent.truncated()).isFalse();
     }
 
     @Test
@@ -141,8 +141,8 @@ class DatabaseReaderIT {
         rows(1, "bank-2");
         rows(1, "bank-3");
 
-        assertThat(reader(SMALL).recent(HOUR).participants()).hasSize(2);
-        assertThat(reader(SMALL).recent(HOUR).cutShort()).isFalse();
+        assertThat(reader(SMALL).readRecent(HOUR).participants()).hasSize(2);
+        assertThat(reader(SMALL).readRecent(HOUR).truncated()).isFalse();
     }
 
     @Test
@@ -151,14 +151,14 @@ class DatabaseReaderIT {
         prepare("concordat:whatever");
         prepare("somebody else's");
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
 
         assertThat(recent.prepared())
                 .extracting(branch -> branch.name().transaction())
                 .containsExactly(id(0));
         assertThat(recent.prepared()).extracting(PreparedBranch::tables).containsExactly(List.of("touched"));
         assertThat(recent.unreadable()).containsExactly("concordat:whatever");
-        assertThat(recent.preparedCutShort()).isFalse();
+        assertThat(recent.preparedTruncated()).isFalse();
     }
 
     @Test
@@ -167,17 +167,17 @@ class DatabaseReaderIT {
             prepare("concordat:main:" + id(i) + ":1:bank-1:30000");
         }
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
 
         assertThat(recent.prepared()).hasSize(2);
-        assertThat(recent.preparedCutShort()).isTrue();
+        assertThat(recent.preparedTruncated()).isTrue();
     }
 
     @Test
     void detectsAMissingFenceTable() throws SQLException {
         run("drop table concordat_fence");
 
-        DatabaseReading recent = reader(SMALL).recent(HOUR);
+        DatabaseReading recent = reader(SMALL).readRecent(HOUR);
 
         assertThat(recent.hasFence()).isFalse();
         assertThat(recent.fence()).isEmpty();
@@ -188,7 +188,7 @@ class DatabaseReaderIT {
     void reportsAMalformedFenceRow() throws SQLException {
         run("insert into concordat_fence values ('not a transaction', '1', 'bank-1', 'work', 'main')");
 
-        assertThatThrownBy(() -> reader(SMALL).recent(HOUR))
+        assertThatThrownBy(() -> reader(SMALL).readRecent(HOUR))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining("holds a row that no participant writes");
     }
@@ -199,26 +199,26 @@ class DatabaseReaderIT {
             Database original = server.createDatabase();
             try (LocalPostgres copy = server.startStandby()) {
                 DatabaseReader ofCopy = reader(copy.copyOf(original), SMALL);
-                assertThatThrownBy(() -> ofCopy.recent(HOUR))
+                assertThatThrownBy(() -> ofCopy.readRecent(HOUR))
                         .isInstanceOf(ClientFailure.class)
                         .hasMessageContaining("is a standby");
 
                 copy.promote();
 
-                assertThat(ofCopy.recent(HOUR).server().server())
+                assertThat(ofCopy.readRecent(HOUR).server().server())
                         .isNotEqualTo(
-                                reader(original, SMALL).recent(HOUR).server().server());
+                                reader(original, SMALL).readRecent(HOUR).server().server());
             }
         }
     }
 
-    private DatabaseReader reader(ReadBounds bounds) {
-        return reader(database, bounds);
+    private DatabaseReader reader(ReadLimits limits) {
+        return reader(database, limits);
     }
 
-    private static DatabaseReader reader(Database target, ReadBounds bounds) {
+    private static DatabaseReader reader(Database target, ReadLimits limits) {
         Secrets secrets = new Secrets(null, target.password());
-        return new DatabaseReader("db", DatabaseUrl.parse(target.url()), "main", target.user(), secrets, bounds);
+        return new DatabaseReader("db", DatabaseUrl.parse(target.url()), "main", target.user(), secrets, limits);
     }
 
     private void rows(int count, String participant) throws SQLException {

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Loss;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.LostDecision;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
@@ -71,7 +71,7 @@ class MySqlReaderIT {
                 "main",
                 target.user(),
                 new Secrets(null, "other", target.password()),
-                ReadBounds.USUAL);
+                ReadLimits.DEFAULT);
     }
 
     @ParameterizedTest
@@ -91,7 +91,7 @@ class MySqlReaderIT {
         Database neighbour = withFence();
         run(neighbour, row("3", "work"));
 
-        DatabaseReading reading = reader(driver.of(database)).recent(HOUR);
+        DatabaseReading reading = reader(driver.of(database)).readRecent(HOUR);
 
         assertThat(reading.fence())
                 .extracting(found -> found.name().branch() + " " + found.isWork())
@@ -103,19 +103,19 @@ class MySqlReaderIT {
             assertThat(branch.timeout()).hasSeconds(30);
             assertThat(branch.age()).isBetween(Duration.ofMinutes(5), HOUR.dividedBy(2));
         });
-        assertThat(reader(neighbour).recent(HOUR).prepared()).isEmpty();
-        assertThat(reader(database).recent(Duration.ofMinutes(1)).fence()).isEmpty();
+        assertThat(reader(neighbour).readRecent(HOUR).prepared()).isEmpty();
+        assertThat(reader(database).readRecent(Duration.ofMinutes(1)).fence()).isEmpty();
 
-        run(database, Loss.statement(reading.prepared().getFirst(), true));
+        run(database, LostDecision.statement(reading.prepared().getFirst(), true));
 
-        DatabaseReading after = reader(database).of(List.of(ID));
+        DatabaseReading after = reader(database).readByIds(List.of(ID));
         assertThat(after.prepared()).isEmpty();
         assertThat(after.fence()).hasSize(3);
     }
 
     @Test
     void reportsAMissingFence() {
-        assertThat(reader(MySqlServer.shared().createDatabase()).recent(HOUR).hasFence())
+        assertThat(reader(MySqlServer.shared().createDatabase()).readRecent(HOUR).hasFence())
                 .isFalse();
     }
 
@@ -123,7 +123,7 @@ class MySqlReaderIT {
     void wrongPasswordNamesTheVariable() {
         Database wrong = new Database(database.name(), database.url(), database.user(), "wrong");
 
-        assertThatThrownBy(() -> reader(wrong).recent(HOUR))
+        assertThatThrownBy(() -> reader(wrong).readRecent(HOUR))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining("MYSQL_PWD");
     }

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Loss;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.LostDecision;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
@@ -38,7 +38,7 @@ class OutboxReaderIT {
                 "main",
                 database.user(),
                 new Secrets(null, database.password(), database.password()),
-                ReadBounds.USUAL);
+                ReadLimits.DEFAULT);
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
             run(statement, Files.readString(SCRIPTS.resolve(fence + "/V1__concordat_fence.sql")));
@@ -51,17 +51,17 @@ class OutboxReaderIT {
                                         .formatted(key, ID, key));
             }
 
-            List<PreparedBranch> held = reader.of(List.of()).prepared().stream()
+            List<PreparedBranch> held = reader.readByIds(List.of()).prepared().stream()
                     .sorted(Comparator.comparing(
                             branch -> branch.name().branch().value()))
                     .toList();
             assertThat(held).extracting(PreparedBranch::cluster).containsExactly("main", "main", "other");
             for (int repeat = 0; repeat < 2; repeat++) {
-                run(statement, Loss.statement(held.get(0), true));
-                run(statement, Loss.statement(held.get(1), false));
+                run(statement, LostDecision.statement(held.get(0), true));
+                run(statement, LostDecision.statement(held.get(1), false));
             }
 
-            DatabaseReading after = reader.of(List.of(ID));
+            DatabaseReading after = reader.readByIds(List.of(ID));
             assertThat(after.prepared()).extracting(PreparedBranch::cluster).containsExactly("other");
             assertThat(after.fence())
                     .extracting(row -> row.name().branch() + " " + row.isWork())

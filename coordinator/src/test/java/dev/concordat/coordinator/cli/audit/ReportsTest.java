@@ -3,16 +3,16 @@ package dev.concordat.coordinator.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.coordinator.cli.audit.judgement.BranchName;
-import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
-import dev.concordat.coordinator.cli.audit.judgement.Evidence;
-import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
-import dev.concordat.coordinator.cli.audit.judgement.Homes;
-import dev.concordat.coordinator.cli.audit.judgement.Judge;
-import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
-import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
-import dev.concordat.coordinator.cli.audit.judgement.Purge;
-import dev.concordat.coordinator.cli.audit.judgement.Word;
+import dev.concordat.coordinator.cli.audit.rules.BranchName;
+import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.rules.Evidence;
+import dev.concordat.coordinator.cli.audit.rules.FenceRow;
+import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
+import dev.concordat.coordinator.cli.audit.rules.AuditRules;
+import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
+import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;
+import dev.concordat.coordinator.cli.audit.rules.ReportedStatus;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.protocol.BranchView;
@@ -41,8 +41,8 @@ class ReportsTest {
 
     private final List<PreparedBranch> prepared = new ArrayList<>();
     private final List<FenceRow> fence = new ArrayList<>();
-    private final TreeMap<TransactionId, Word> words = new TreeMap<>();
-    private Purge purge = Purge.OFF;
+    private final TreeMap<TransactionId, ReportedStatus> words = new TreeMap<>();
+    private PurgeHorizon purgeHorizon = PurgeHorizon.OFF;
 
     private DatabaseReading.TableAccess outbox = DatabaseReading.TableAccess.ABSENT;
 
@@ -51,7 +51,7 @@ class ReportsTest {
     }
 
     /** Adds branch 2 of bank-b, which has been prepared for the given number of seconds. */
-    private void prepared(int number, int seconds, Word word) {
+    private void prepared(int number, int seconds, ReportedStatus reportedStatus) {
         prepared.add(new PreparedBranch(
                 "bank_b",
                 "concordat",
@@ -59,12 +59,12 @@ class ReportsTest {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(seconds),
                 List.of()));
-        words.put(id(number), word);
+        words.put(id(number), reportedStatus);
     }
 
-    private static Word committing(int number, String error) {
+    private static ReportedStatus committing(int number, String error) {
         Instant then = NOW.minusSeconds(90);
-        return new Word.Known(new TransactionView(
+        return new ReportedStatus.Known(new TransactionView(
                 id(number).value(),
                 null,
                 "committing",
@@ -94,12 +94,12 @@ class ReportsTest {
                 false,
                 DatabaseReading.TableAccess.ABSENT,
                 outbox));
-        return new Evidence("concordat", NOW, readings, words, Homes.of(readings), false, purge);
+        return new Evidence("concordat", NOW, readings, words, ParticipantDatabases.of(readings), false, purgeHorizon);
     }
 
     private String audited() {
         Evidence evidence = evidence();
-        return TextReport.of(new Result(evidence, Judge.judge(evidence), URLS, TYPED));
+        return TextReport.of(new AuditResult(evidence, AuditRules.evaluate(evidence), URLS, TYPED));
     }
 
     @Test
@@ -124,7 +124,7 @@ class ReportsTest {
         prepared(1, 100, committing(1, "no connection"));
         prepared(2, 100, committing(2, "retry: disk full"));
         fence.add(new FenceRow("bank_b", BranchName.of(id(3).value(), "1", "bank-b"), true));
-        words.put(id(3), new Word.Unknown());
+        words.put(id(3), new ReportedStatus.Unknown());
 
         assertThat(audited()
                         .lines()
@@ -135,7 +135,7 @@ class ReportsTest {
 
     @Test
     void listsTransactionsLostByARestoreWithEvidenceAndSql() {
-        Word lost = new Word.Lost(NOW);
+        ReportedStatus lost = new ReportedStatus.Lost(NOW);
         prepared(1, 700, lost);
         fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
         prepared(2, 600, lost);
@@ -154,14 +154,14 @@ class ReportsTest {
 
     @Test
     void bothReportsAccountForPurgedRows() {
-        prepared(1, 700, new Word.Lost(NOW));
-        purge = Purge.at(NOW, Duration.ofDays(7), NOW);
+        prepared(1, 700, new ReportedStatus.Lost(NOW));
+        purgeHorizon = PurgeHorizon.at(NOW, Duration.ofDays(7), NOW);
 
         assertThat(new LostReport(evidence(), NOW, URLS, Map.of()).text())
                 .contains("has an UNKNOWN outcome", "COMMIT PREPARED", "ROLLBACK PREPARED")
                 .doesNotContain("NOWHERE");
         assertThat(audited()).contains("before 2026-12-15T03:00:00Z may have been purged");
-        assertThat(JsonReport.of(new Result(evidence(), List.of(), URLS, TYPED)))
+        assertThat(JsonReport.of(new AuditResult(evidence(), List.of(), URLS, TYPED)))
                 .contains("\"purgedBefore\" : \"2026-12-15T03:00:00Z\"");
     }
 
@@ -185,7 +185,7 @@ class ReportsTest {
 
     @Test
     void rollsBackABranchThatTheInitiatorLeftOut(@TempDir Path directory) throws IOException {
-        prepared(1, 700, new Word.Lost(NOW));
+        prepared(1, 700, new ReportedStatus.Lost(NOW));
         fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
         Path log = Files.writeString(
                 directory.resolve("log"),

@@ -41,7 +41,7 @@ class GatewaysTest {
     private final HttpGatewayConfiguration configuration = new HttpGatewayConfiguration();
     private final AllowedUrls allowed = AllowedUrls.defaults();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final CountDownLatch told = new CountDownLatch(1);
+    private final CountDownLatch reported = new CountDownLatch(1);
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
@@ -51,7 +51,7 @@ class GatewaysTest {
         server.createContext("/", exchange -> {
             authorizations.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
             try (exchange) {
-                told.await();
+                reported.await();
                 exchange.sendResponseHeaders(500, -1);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
@@ -71,9 +71,9 @@ class GatewaysTest {
                 "c", token == null ? null : () -> token, SHORT, SHORT, 1_000, connections, connections, null);
     }
 
-    private CallResult post(Gateway gateway, Duration within) {
-        String base = "http://127.0.0.1:" + server.getAddress().getPort();
-        return gateway.post(new Callback(base, null, Verb.COMMIT, List.of(KEY), Map.of(), within));
+    private CallResult post(Gateway gateway, Duration timeout) {
+        String baseUrl = "http://127.0.0.1:" + server.getAddress().getPort();
+        return gateway.post(new Callback(baseUrl, null, Verb.COMMIT, List.of(KEY), Map.of(), timeout));
     }
 
     @Test
@@ -108,7 +108,7 @@ class GatewaysTest {
 
     @Test
     void sendsNoTokenIfNoneIsConfigured() throws IOException {
-        told.countDown();
+        reported.countDown();
         assertThat(postWith(null)).isEqualTo(new CallResult.Unusable("status 500"));
         assertThat(postWith("secret")).isEqualTo(new CallResult.Unusable("status 500"));
 
@@ -124,7 +124,7 @@ class GatewaysTest {
             await().until(() -> authorizations.size() == 1);
 
             assertThat(post(gateway, LONG)).isEqualTo(new CallResult.NotCalled("this node has no connection to spare"));
-            told.countDown();
+            reported.countDown();
             await().until(first::isDone);
         }
     }

@@ -52,11 +52,11 @@ class HttpGatewayTest {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server = server();
 
-    private interface Answer {
-        void to(HttpExchange exchange) throws IOException;
+    private interface Responder {
+        void respond(HttpExchange exchange) throws IOException;
     }
 
-    private Answer answer = exchange -> write(exchange, 200, DONE);
+    private Responder response = exchange -> write(exchange, 200, DONE);
 
     private static HttpServer server() {
         try {
@@ -74,7 +74,7 @@ class HttpGatewayTest {
                 received.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                         + exchange.getRequestHeaders().getFirst("Authorization") + " "
                         + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-                answer.to(exchange);
+                response.respond(exchange);
             }
         });
         server.start();
@@ -87,7 +87,7 @@ class HttpGatewayTest {
         pool.close();
     }
 
-    private static Answer problem(int status, String type, String body) {
+    private static Responder problem(int status, String type, String body) {
         return exchange -> {
             exchange.getResponseHeaders().set("Content-Type", type);
             write(exchange, status, body);
@@ -98,25 +98,25 @@ class HttpGatewayTest {
     void forwardsTheTextOfAParticipantsProblem() {
         String body = "{\"title\":\"Foreign cluster\",\"detail\":\"it belongs to\\u0007 a\",\"status\":409}";
 
-        answer = problem(409, "application/problem+json", body);
+        response = problem(409, "application/problem+json", body);
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409: Foreign cluster: it belongs to? a"));
-        answer = problem(503, "application/problem+json;charset=utf-8", "{\"detail\":\"full\"}");
+        response = problem(503, "application/problem+json;charset=utf-8", "{\"detail\":\"full\"}");
         assertThat(post("")).isEqualTo(new CallResult.NoAnswer("status 503: full"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "null", "{}", "{\"title\":\" \"}", "{\"title\":{}}", "<html>", "{\"title\":\"x"})
     void reportsOnlyTheStatusOfAnUnusableProblem(String body) {
-        answer = problem(409, "application/problem+json", body);
+        response = problem(409, "application/problem+json", body);
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409"));
-        answer = problem(409, "application/json", "{\"title\":\"not a problem\"}");
+        response = problem(409, "application/json", "{\"title\":\"not a problem\"}");
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409"));
     }
 
     @Test
     void doesNotReadAnOversizedProblem() {
         String huge = "x".repeat(settings.maxResponseBytes());
-        answer = problem(409, "application/problem+json", "{\"title\":\"" + huge + "\"}");
+        response = problem(409, "application/problem+json", "{\"title\":\"" + huge + "\"}");
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409"));
     }
 
@@ -134,7 +134,7 @@ class HttpGatewayTest {
 
     @Test
     void redirectsAreNotFollowed() {
-        answer = exchange -> {
+        response = exchange -> {
             exchange.getResponseHeaders().add("Location", base() + "/elsewhere");
             write(exchange, 307, "");
         };
@@ -146,15 +146,15 @@ class HttpGatewayTest {
     @ParameterizedTest
     @ValueSource(ints = {201, 204, 400, 404, 409, 429, 500})
     void anyOtherStatusIsUnusable(int status) {
-        answer = exchange -> write(exchange, status, DONE);
+        response = exchange -> write(exchange, status, DONE);
 
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status " + status));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    void gatewayErrorCountsAsNoAnswer(int status) {
-        answer = exchange -> write(exchange, status, DONE);
+    void gatewayErrorCountsAsNoResponse(int status) {
+        response = exchange -> write(exchange, status, DONE);
 
         assertThat(post("")).isEqualTo(new CallResult.NoAnswer("status " + status));
     }
@@ -174,36 +174,36 @@ class HttpGatewayTest {
                 "{\"results\":[{\"transaction\":\"x\",\"branch\":\"1\"}]}"
             })
     void malformedResponseIsUnusable(String body) {
-        answer = exchange -> write(exchange, 200, body);
+        response = exchange -> write(exchange, 200, body);
 
         assertThat(post("")).isInstanceOf(CallResult.Unusable.class);
     }
 
     @Test
     void doesNotReadAnOversizedResponse() {
-        answer = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes()) + DONE);
+        response = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes()) + DONE);
 
-        assertThat(post("")).isInstanceOfSatisfying(CallResult.Unusable.class, unusable -> assertThat(unusable.why())
+        assertThat(post("")).isInstanceOfSatisfying(CallResult.Unusable.class, unusable -> assertThat(unusable.reason())
                 .contains("larger than"));
     }
 
     @Test
     void readsAResponseOfExactlyTheMaximumSize() {
-        answer = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes() - DONE.length()) + DONE);
+        response = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes() - DONE.length()) + DONE);
 
         assertThat(post("")).isInstanceOf(CallResult.Answered.class);
     }
 
     @Test
-    void timeoutCountsAsNoAnswer() {
-        answer = exchange -> hang();
+    void timeoutCountsAsNoResponse() {
+        response = exchange -> hang();
 
         assertThat(call(base(), SHORT)).isInstanceOf(CallResult.NoAnswer.class);
     }
 
     @Test
     void tricklingResponseTimesOut() {
-        answer = exchange -> {
+        response = exchange -> {
             exchange.sendResponseHeaders(200, 0);
             OutputStream out = exchange.getResponseBody();
             while (!Thread.interrupted()) {
@@ -215,7 +215,7 @@ class HttpGatewayTest {
 
         // On a busy machine, even the start of the response may not have arrived.
         assertThat(call(base(), SHORT))
-                .isInstanceOfSatisfying(CallResult.NoAnswer.class, nothing -> assertThat(nothing.why())
+                .isInstanceOfSatisfying(CallResult.NoAnswer.class, nothing -> assertThat(nothing.reason())
                         .matches("no (complete )?answer within PT0.3S"));
     }
 
@@ -238,7 +238,7 @@ class HttpGatewayTest {
 
     @Test
     void interruptingTheCallerEndsTheCall() {
-        answer = exchange -> hang();
+        response = exchange -> hang();
         AtomicReference<CallResult> result = new AtomicReference<>();
         Thread caller = Thread.ofVirtual().start(() -> result.set(call(base(), LONG)));
         await().atMost(LONG).until(() -> received.size() == 1);
@@ -251,8 +251,8 @@ class HttpGatewayTest {
 
     @Test
     void doesNotConnectToANameThatResolvesToThisMachine() throws UnknownHostException {
-        CheckedResolver resolver = new CheckedResolver(allowed, names("127.0.0.1", "10.0.0.7"));
-        CheckedResolver onlyLoopback = new CheckedResolver(allowed, names("127.0.0.1"));
+        AllowListDnsResolver resolver = new AllowListDnsResolver(allowed, names("127.0.0.1", "10.0.0.7"));
+        AllowListDnsResolver onlyLoopback = new AllowListDnsResolver(allowed, names("127.0.0.1"));
 
         assertThat(resolver.resolve("bank-a")).containsExactly(InetAddress.ofLiteral("10.0.0.7"));
         assertThatExceptionOfType(UnknownHostException.class)
@@ -278,9 +278,9 @@ class HttpGatewayTest {
         return call(base() + path, LONG);
     }
 
-    private CallResult call(String base, Duration within) {
+    private CallResult call(String baseUrl, Duration timeout) {
         BranchKey key = new BranchKey(new TransactionId(ID), new BranchId("1"));
-        return gateway.post(new Callback(base, null, Verb.COMMIT, List.of(key), Map.of(), within));
+        return gateway.post(new Callback(baseUrl, null, Verb.COMMIT, List.of(key), Map.of(), timeout));
     }
 
     private String base() {

@@ -14,8 +14,8 @@ import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,16 +35,16 @@ import org.junit.jupiter.api.Test;
 /** Tests callbacks to a participant that accepts only its coordinators' client certificates. */
 class TlsGatewayTest {
 
-    private static final Authority SERVICES = Authority.named("services");
-    private static final Authority COORDINATORS = Authority.named("coordinators");
+    private static final TestCa SERVICES = TestCa.named("services");
+    private static final TestCa COORDINATORS = TestCa.named("coordinators");
 
     /** Has the real CA's name, so that clients present its certificates to a server that requests the real CA's. */
-    private static final Authority IMPOSTOR = Authority.named("coordinators");
+    private static final TestCa IMPOSTOR = TestCa.named("coordinators");
 
     private final List<String> callers = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicReference<SSLContext> own =
-            new AtomicReference<>(COORDINATORS.certify("coordinator").trusting(SERVICES));
+            new AtomicReference<>(COORDINATORS.issue("coordinator").sslContext(SERVICES));
     private final HttpsServer participant;
     private final AllowedUrls allowed = AllowedUrls.of(List.of("https://127.0.0.1"));
     private final GatewaySettings settings = GatewaySettings.defaults("c", null).withTls(own::get);
@@ -57,7 +57,7 @@ class TlsGatewayTest {
     void start() {
         participant.setExecutor(threads);
         participant.setHttpsConfigurator(
-                new HttpsConfigurator(SERVICES.certify("bank-a").trusting(COORDINATORS)) {
+                new HttpsConfigurator(SERVICES.issue("bank-a").sslContext(COORDINATORS)) {
                     @Override
                     public void configure(HttpsParameters parameters) {
                         SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
@@ -71,10 +71,10 @@ class TlsGatewayTest {
                     .getPeerPrincipal()
                     .getName());
             exchange.getRequestBody().readAllBytes();
-            byte[] answer = "{\"results\":[]}".getBytes(UTF_8);
+            byte[] response = "{\"results\":[]}".getBytes(UTF_8);
             exchange.getResponseHeaders().set("Connection", "close");
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
+            exchange.sendResponseHeaders(200, response.length);
+            exchange.getResponseBody().write(response);
             exchange.close();
         });
         participant.start();
@@ -117,10 +117,10 @@ class TlsGatewayTest {
      */
     @Test
     void participantRejectsAClientWithoutACertificateOfTheCoordinatorCa() throws IOException {
-        own.set(IMPOSTOR.certify("coordinator").trusting(SERVICES));
+        own.set(IMPOSTOR.issue("coordinator").sslContext(SERVICES));
         assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoAnswer.class);
 
-        own.set(Certified.nobodyTrusting(SERVICES));
+        own.set(TlsIdentity.anonymousSslContext(SERVICES));
         assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoAnswer.class);
 
         assertThat(callers).isEmpty();
@@ -128,9 +128,9 @@ class TlsGatewayTest {
 
     @Test
     void sendsNothingToAParticipantOfAnUntrustedCa() throws IOException {
-        own.set(COORDINATORS.certify("coordinator").trusting(COORDINATORS));
+        own.set(COORDINATORS.issue("coordinator").sslContext(COORDINATORS));
 
-        assertThat(post()).isInstanceOfSatisfying(CallResult.NotReached.class, refused -> assertThat(refused.why())
+        assertThat(post()).isInstanceOfSatisfying(CallResult.NotReached.class, refused -> assertThat(refused.reason())
                 .startsWith("no connection by TLS: "));
         assertThat(callers).isEmpty();
     }
@@ -139,7 +139,7 @@ class TlsGatewayTest {
     void presentsAChangedCertificateFromTheNextConnectionOn() throws IOException {
         try (ConnectionPool pool = new ConnectionPool("test", settings, allowed)) {
             post(pool);
-            own.set(COORDINATORS.certify("renewed").trusting(SERVICES));
+            own.set(COORDINATORS.issue("renewed").sslContext(SERVICES));
             post(pool);
         }
         assertThat(callers).containsExactly("CN=coordinator", "CN=renewed");

@@ -93,7 +93,7 @@ class ChannelTest {
     void redeliversAnOrderFromAClosedConnectionWhenTheInstanceReconnects() {
         CompletableFuture<CallResult> result = channel.offer(order("a"), WITHIN, 0);
         assertThat(poll(0, 0)).isDone();
-        channel.disconnected("a", 1);
+        channel.onDisconnected("a", 1);
 
         assertThat(poll(1, 2)).isCompletedWithValue(new PollResponse(order("a")));
         channel.check(2 + Channel.RECONNECT_MILLIS);
@@ -104,7 +104,7 @@ class ChannelTest {
     void failsOrdersOfAnInstanceThatDoesNotReconnect() {
         CompletableFuture<CallResult> result = channel.offer(order("a"), WITHIN, 0);
         assertThat(poll(0, 0)).isDone();
-        channel.disconnected("a", 0);
+        channel.onDisconnected("a", 0);
         channel.check(Channel.RECONNECT_MILLIS);
 
         assertThat(result.getNow(null)).isInstanceOf(CallResult.NotReached.class);
@@ -119,7 +119,7 @@ class ChannelTest {
 
         channel.check(Channel.PROBE_MILLIS);
         assertThat(spare).isCompletedWithValue(new PollResponse(null));
-        channel.disconnected(null, Channel.PROBE_MILLIS);
+        channel.onDisconnected(null, Channel.PROBE_MILLIS);
         channel.check(Channel.PROBE_MILLIS + Channel.RECONNECT_MILLIS);
 
         assertThat(result.getNow(null)).isInstanceOf(CallResult.NoAnswer.class);

@@ -53,7 +53,7 @@ class OpenPollsTest {
 
     @Test
     void aFullNodeHoldsNoPollOpenButStillDeliversOrdersAndTakesResults() throws Exception {
-        channels.leading(CoordinatorState.empty());
+        channels.onLeaderReady(CoordinatorState.empty());
         OpenPolls full = new OpenPolls(leader, 0);
         assertThatThrownBy(() -> full.poll(request(null), () -> false)).isInstanceOf(OverloadedException.class);
 
@@ -68,7 +68,7 @@ class OpenPollsTest {
 
     @Test
     void aStoppingNodeEndsItsPolls() {
-        channels.leading(CoordinatorState.empty());
+        channels.onLeaderReady(CoordinatorState.empty());
         OpenPolls polls = new OpenPolls(leader, 1);
         Future<PollResponse> open = threads.submit(() -> polls.poll(request(null), () -> false));
 

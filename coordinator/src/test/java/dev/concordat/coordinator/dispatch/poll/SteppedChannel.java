@@ -28,8 +28,8 @@ public final class SteppedChannel {
         return schedule.nanos() / 1_000_000;
     }
 
-    public void deliver(PollOrder order, Duration within, Consumer<CallResult> then) {
-        CompletableFuture<CallResult> result = channel.offer(order, within, now());
+    public void deliver(PollOrder order, Duration timeout, Consumer<CallResult> then) {
+        CompletableFuture<CallResult> result = channel.offer(order, timeout, now());
         var unused = result.thenAccept(ended -> schedule.after(0, () -> then.accept(ended)));
         checkUntil(result);
     }
@@ -51,7 +51,7 @@ public final class SteppedChannel {
     }
 
     public void disconnected(@Nullable String order) {
-        channel.disconnected(order, now());
+        channel.onDisconnected(order, now());
     }
 
     public void close() {

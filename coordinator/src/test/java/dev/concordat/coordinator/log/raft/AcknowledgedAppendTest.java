@@ -36,8 +36,8 @@ class AcknowledgedAppendTest {
     /** After a lost response or a leader change, the leader resends an entry together with newer ones. */
     @Test
     void entriesSentWithOneBeingFlushedAreStoredBeforeAcknowledgement() throws IOException {
-        try (Cluster three = new Cluster(directory, 3)) {
-            RatisLog follower = three.start("n2");
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            RatisLog follower = cluster.start("n2");
             for (long next = 0; next < 3 * ROUNDS; next += 3) {
                 CompletableFuture<AppendEntriesReplyProto> one = send(follower.server(), next, 1);
                 CompletableFuture<AppendEntriesReplyProto> more = send(follower.server(), next, 3);
@@ -56,16 +56,16 @@ class AcknowledgedAppendTest {
      */
     @Test
     void anAppendThatIsRepeatedWhileItIsFlushedIsAcknowledgedAfterTheFlush() throws IOException {
-        try (Cluster three = new Cluster(directory, 3)) {
-            RaftServer follower = three.start("n2").server();
-            RaftServer asLeadersSeeIt = DurableRpc.durable(
-                    follower, new JointAppends(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            RaftServer follower = cluster.start("n2").server();
+            RaftServer rpcServer = DurableRpc.wrap(
+                    follower, new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
             RaftLog log = follower.getDivision(follower.getGroupIds().iterator().next())
                     .getRaftLog();
             for (long next = 0; next < 3 * ROUNDS; next += 3) {
                 List<CompletableFuture<Long>> flushedWhenAnswered = new ArrayList<>();
                 for (int time = 0; time < 2; time++) {
-                    flushedWhenAnswered.add(send(asLeadersSeeIt, next, 3).thenApply(answer -> log.getFlushIndex()));
+                    flushedWhenAnswered.add(send(rpcServer, next, 3).thenApply(response -> log.getFlushIndex()));
                 }
                 for (CompletableFuture<Long> flushed : flushedWhenAnswered) {
                     assertThat(flushed.join()).isGreaterThanOrEqualTo(next + 2);
@@ -76,8 +76,8 @@ class AcknowledgedAppendTest {
 
     @Test
     void serverHandlesAppendsThroughDurableRpc() {
-        try (Cluster three = new Cluster(directory, 3)) {
-            assertThat(three.start("n2").server().getFactory().getClass().getEnclosingClass())
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            assertThat(cluster.start("n2").server().getFactory().getClass().getEnclosingClass())
                     .isEqualTo(DurableRpc.class);
         }
     }

@@ -19,7 +19,7 @@ class BusyStartTest {
 
     @Test
     void concurrentUpdatesOfTheIdentityKeepBothFlags(@TempDir Path directory) throws Exception {
-        try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
+        try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
             for (int round = 0; round < 30; round++) {
                 Path data = directory.resolve("n" + round);
                 NodeIdentity identity = new NodeIdentity(RaftOptions.of(
@@ -27,13 +27,13 @@ class BusyStartTest {
                 identity.check();
                 CyclicBarrier together = new CyclicBarrier(2);
 
-                Future<?> member = threads.submit(() -> {
+                Future<?> member = executor.submit(() -> {
                     together.await();
-                    identity.member();
+                    identity.markMember();
                     return null;
                 });
                 together.await();
-                identity.joined();
+                identity.markJoined();
                 member.get();
 
                 assertThat(data.resolve("node.id")).content().contains("joined=true", "member=true");

@@ -29,7 +29,7 @@ class ColdStartSoakTest {
         // A stop mostly waits for connections to close, so it overlaps with the next starts.
         try (ExecutorService stops = Executors.newCachedThreadPool()) {
             for (int start = 0; start < STARTS; start++) {
-                Cluster cluster = new Cluster(directory.resolve("start-" + start), 3);
+                InProcessCluster cluster = new InProcessCluster(directory.resolve("start-" + start), 3);
                 try {
                     startConcurrently(cluster, Duration.ofMillis(10 + 5L * (start % 8)));
                     cluster.nodes().forEach(node -> awaitService(cluster, node));
@@ -43,7 +43,7 @@ class ColdStartSoakTest {
         System.out.println("Cold starts by the term in which all nodes served: " + startsByTerm);
     }
 
-    private static void startConcurrently(Cluster cluster, Duration election) {
+    private static void startConcurrently(InProcessCluster cluster, Duration election) {
         cluster.nodes().forEach(node -> cluster.election.put(node, election));
         CompletableFuture.allOf(cluster.nodes().stream()
                         .map(node -> CompletableFuture.runAsync(() -> cluster.start(node), Thread.ofPlatform()::start))
@@ -51,7 +51,7 @@ class ColdStartSoakTest {
                 .join();
     }
 
-    private static void awaitService(Cluster cluster, String node) {
+    private static void awaitService(InProcessCluster cluster, String node) {
         RatisLog log = cluster.log(node);
         try {
             Awaitility.await()
@@ -59,7 +59,7 @@ class ColdStartSoakTest {
                     .pollDelay(Duration.ZERO)
                     .ignoreExceptions()
                     .untilAsserted(() -> {
-                        Appends.some(log, 0, 1);
+                        AppendLoad.appendRange(log, 0, 1);
                         log.read().join();
                     });
         } catch (RuntimeException e) {

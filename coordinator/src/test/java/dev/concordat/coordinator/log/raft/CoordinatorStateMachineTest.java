@@ -40,12 +40,12 @@ class CoordinatorStateMachineTest {
 
     private final List<String> halts = new ArrayList<>();
     private final NodeVitals vitals = new NodeVitals();
-    private final Forwarders forwarders = new Forwarders(System::nanoTime);
+    private final ForwardingTracker forwardingTracker = new ForwardingTracker(System::nanoTime);
     private final LocalAppends appends = new LocalAppends("n1", 5);
     private final Replica replica = new Replica("n1", 5, List.of());
     private final CoordinatorStateMachine machine = new CoordinatorStateMachine(
             replica,
-            new Intake(InstantSource.fixed(NOW), vitals, appends, replica, forwarders),
+            new EntryPreprocessor(InstantSource.fixed(NOW), vitals, appends, replica, forwardingTracker),
             (reason, cause) -> halts.add(reason));
 
     @Test
@@ -64,7 +64,7 @@ class CoordinatorStateMachineTest {
 
     @Test
     void gracefulShutdownDoesNotHaltTheNode() throws IOException {
-        machine.stopping();
+        machine.markStopping();
 
         machine.close();
 
@@ -91,12 +91,12 @@ class CoordinatorStateMachineTest {
         TransactionId begun = TransactionId.of(NOW.toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
         TransactionId other = TransactionId.of(NOW.toEpochMilli() + 1, new byte[TransactionId.RANDOM_BYTES]);
         replica.apply(0, entry(new Command.Begin(begun, null, Duration.ofMinutes(1))));
-        vitals.heap(new NodeVitals.Heap(1, 2, true));
+        vitals.setHeap(new NodeVitals.Heap(1, 2, true));
 
         assertThat(refusalOf(new Command.DecideCommit(begun, List.of()))).isNull();
         assertThat(refusalOf(new Command.DecideCommit(other, List.of()))).isInstanceOf(NoSpaceException.class);
 
-        vitals.disk(new NodeVitals.Disk(Path.of("data"), 1, 2, true));
+        vitals.setDisk(new NodeVitals.Disk(Path.of("data"), 1, 2, true));
 
         assertThat(refusalOf(new Command.DecideCommit(begun, List.of()))).isInstanceOf(NoSpaceException.class);
     }
@@ -109,7 +109,7 @@ class CoordinatorStateMachineTest {
     @Test
     void appendCountsAsInTheLogFromPreAppendOn() throws IOException {
         TransactionContext transaction = machine.startTransaction(request(entry()));
-        appends.expect(9);
+        appends.register(9);
         assertThat(appends.reachedLog(9)).isFalse();
 
         machine.preAppendTransaction(transaction);
@@ -129,7 +129,7 @@ class CoordinatorStateMachineTest {
     @Test
     void lateLeadershipDoesNotHaltANodeThatIsShuttingDown() throws Exception {
         CoordinatorStateMachine leader = leaderWhoseObserversFail();
-        leader.stopping();
+        leader.markStopping();
 
         assertThatThrownBy(() -> leader.notifyLeaderReady()).hasMessage("closed already");
 
@@ -137,30 +137,30 @@ class CoordinatorStateMachineTest {
     }
 
     private CoordinatorStateMachine leaderWhoseObserversFail() throws Exception {
-        LogObserver closed = answering(LogObserver.class, Map.of());
+        LogObserver closed = stub(LogObserver.class, Map.of());
         CoordinatorStateMachine leader = new CoordinatorStateMachine(
                 new Replica("n1", 5, List.of(closed)),
-                new Intake(InstantSource.fixed(NOW), vitals, appends, replica, forwarders),
+                new EntryPreprocessor(InstantSource.fixed(NOW), vitals, appends, replica, forwardingTracker),
                 (reason, cause) -> halts.add(reason));
-        DivisionInfo info = answering(DivisionInfo.class, Map.of("isLeader", true, "getCurrentTerm", 3L));
-        RaftServer.Division division = answering(RaftServer.Division.class, Map.of("getInfo", info));
-        RaftServer server = answering(RaftServer.class, Map.of("getDivision", division));
+        DivisionInfo info = stub(DivisionInfo.class, Map.of("isLeader", true, "getCurrentTerm", 3L));
+        RaftServer.Division division = stub(RaftServer.Division.class, Map.of("getInfo", info));
+        RaftServer server = stub(RaftServer.class, Map.of("getDivision", division));
         try {
-            leader.initialize(server, RaftGroupId.randomId(), answering(RaftStorage.class, Map.of()));
+            leader.initialize(server, RaftGroupId.randomId(), stub(RaftStorage.class, Map.of()));
         } catch (IllegalStateException noStorage) {
             // The state machine has its server by now, and this test stores nothing.
         }
         return leader;
     }
 
-    private static <T> T answering(Class<T> type, Map<String, Object> answers) {
+    private static <T> T stub(Class<T> type, Map<String, Object> responses) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    Object answer = answers.get(method.getName());
-                    if (answer == null) {
+                    Object response = responses.get(method.getName());
+                    if (response == null) {
                         throw new IllegalStateException("closed already");
                     }
-                    return answer;
+                    return response;
                 }));
     }
 

@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node never starts from a directory that it cannot trust, and that its error gives the fix. */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class DamagedDirectoryTest {
 
     @TempDir
     Path directory = Path.of("");
 
-    private @Nullable Cluster created;
+    private @Nullable InProcessCluster created;
 
     @BeforeEach
     void aNodeWithSomeEntriesStopped() {
-        Cluster cluster = new Cluster(directory, 1);
+        InProcessCluster cluster = new InProcessCluster(directory, 1);
         created = cluster;
         cluster.startAll();
         cluster.leader();
@@ -53,7 +53,7 @@ class DamagedDirectoryTest {
         cluster().close();
     }
 
-    private Cluster cluster() {
+    private InProcessCluster cluster() {
         return Objects.requireNonNull(created);
     }
 
@@ -212,10 +212,10 @@ class DamagedDirectoryTest {
         assertThat(cluster().log("n1").applied().table().byId()).hasSize(20);
     }
 
-    private void assertRefused(String why) {
+    private void assertRefused(String reason) {
         assertThatThrownBy(() -> cluster().start("n1"))
                 .isInstanceOf(LogStartException.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 
     private static void open(RaftOptions options) {

@@ -27,29 +27,29 @@ class DurableAppendsTest {
 
     @Test
     void appendCompletesWhenItsEntriesAreFlushed() throws IOException {
-        CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 2));
-        assertThat(answer).isNotDone();
+        CompletableFuture<AppendEntriesReplyProto> response = appends.append(follower, entries(5, 2));
+        assertThat(response).isNotDone();
 
         follower.flushed.add(6L);
-        follower.answerNext(AppendResult.SUCCESS, 6);
+        follower.respondToNext(AppendResult.SUCCESS, 6);
 
-        assertThat(answer.join().getMatchIndex()).isEqualTo(6);
+        assertThat(response.join().getMatchIndex()).isEqualTo(6);
     }
 
     @Test
     void aRepeatedAppendWaitsForTheFirst() throws IOException {
         DurableAppends appends = new DurableAppends(nanos::get, Duration.ofMinutes(1));
         CompletableFuture<AppendEntriesReplyProto> first = appends.append(follower, entries(5, 2));
-        CompletableFuture<AppendEntriesReplyProto> again = appends.append(follower, entries(5, 2));
-        CompletableFuture<AppendEntriesReplyProto> firstOfLog = follower.unanswered.remove();
-        follower.answerNext(AppendResult.SUCCESS, 6);
-        assertThat(again).as("answered by the log, unflushed").isNotDone();
+        CompletableFuture<AppendEntriesReplyProto> repeated = appends.append(follower, entries(5, 2));
+        CompletableFuture<AppendEntriesReplyProto> firstOfLog = follower.pending.remove();
+        follower.respondToNext(AppendResult.SUCCESS, 6);
+        assertThat(repeated).as("answered by the log, unflushed").isNotDone();
 
         follower.flushed.add(6L);
         firstOfLog.complete(reply(AppendResult.SUCCESS, 6));
 
         assertThat(first.join().getMatchIndex()).isEqualTo(6);
-        assertThat(again.join().getMatchIndex()).isEqualTo(6);
+        assertThat(repeated.join().getMatchIndex()).isEqualTo(6);
     }
 
     @Test
@@ -58,7 +58,7 @@ class DurableAppendsTest {
         CompletableFuture<AppendEntriesReplyProto> next = appends.append(follower, entries(7, 1));
 
         follower.flushed.add(6L);
-        follower.answerNext(AppendResult.SUCCESS, 6);
+        follower.respondToNext(AppendResult.SUCCESS, 6);
 
         assertThat(first.join().getMatchIndex()).isEqualTo(6);
         assertThat(next).isNotDone();
@@ -66,37 +66,37 @@ class DurableAppendsTest {
 
     @Test
     void doesNotAcknowledgeEntriesThatAreNotDurable() throws IOException {
-        CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 1));
+        CompletableFuture<AppendEntriesReplyProto> response = appends.append(follower, entries(5, 1));
 
-        follower.answerNext(AppendResult.SUCCESS, 5);
+        follower.respondToNext(AppendResult.SUCCESS, 5);
 
-        assertThatThrownBy(answer::join).hasMessageContaining("cannot be acknowledged");
+        assertThatThrownBy(response::join).hasMessageContaining("cannot be acknowledged");
     }
 
     @Test
     void entriesOfATermThatAVoteHasEndedAreNotAcknowledged() throws IOException {
-        CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 1));
+        CompletableFuture<AppendEntriesReplyProto> response = appends.append(follower, entries(5, 1));
 
         follower.flushed.add(5L);
         follower.term = 2;
-        follower.answerNext(AppendResult.SUCCESS, 5);
+        follower.respondToNext(AppendResult.SUCCESS, 5);
 
-        assertThatThrownBy(answer::join).hasMessageContaining("cannot be acknowledged");
+        assertThatThrownBy(response::join).hasMessageContaining("cannot be acknowledged");
     }
 
     /** This happens when a snapshot is installed over pending writes. */
     @Test
     void stopsWaitingForAWriteThatNeverCompletes() throws IOException {
         var unused = appends.append(follower, entries(5, 1));
-        follower.unanswered.remove();
+        follower.pending.remove();
         follower.flushed.add(6L);
         CompletableFuture<AppendEntriesReplyProto> waiting = appends.append(follower, entries(6, 1));
-        follower.answerNext(AppendResult.SUCCESS, 6);
+        follower.respondToNext(AppendResult.SUCCESS, 6);
         assertThatThrownBy(waiting::join).hasRootCauseInstanceOf(TimeoutException.class);
 
         nanos.addAndGet(Duration.ofSeconds(16).toNanos());
         CompletableFuture<AppendEntriesReplyProto> later = appends.append(follower, entries(6, 1));
-        follower.answerNext(AppendResult.SUCCESS, 6);
+        follower.respondToNext(AppendResult.SUCCESS, 6);
 
         assertThat(later.join().getMatchIndex()).isEqualTo(6);
     }
@@ -105,8 +105,8 @@ class DurableAppendsTest {
     void refusalsAndHeartbeatsPass() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> heartbeat = appends.append(follower, entries(0, 0));
         CompletableFuture<AppendEntriesReplyProto> refused = appends.append(follower, entries(5, 1));
-        follower.answerNext(AppendResult.SUCCESS, -1);
-        follower.answerNext(AppendResult.INCONSISTENCY, -1);
+        follower.respondToNext(AppendResult.SUCCESS, -1);
+        follower.respondToNext(AppendResult.INCONSISTENCY, -1);
 
         assertThat(heartbeat.join().getResult()).isEqualTo(AppendResult.SUCCESS);
         assertThat(refused.join().getResult()).isEqualTo(AppendResult.INCONSISTENCY);
@@ -118,14 +118,14 @@ class DurableAppendsTest {
         assertThatThrownBy(() -> appends.append(follower, entries(5, 1))).isInstanceOf(IOException.class);
         follower.broken = false;
         CompletableFuture<AppendEntriesReplyProto> failed = appends.append(follower, entries(5, 1));
-        follower.unanswered.remove().completeExceptionally(new IOException("no disk"));
+        follower.pending.remove().completeExceptionally(new IOException("no disk"));
         assertThat(failed).isCompletedExceptionally();
 
-        CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 1));
+        CompletableFuture<AppendEntriesReplyProto> response = appends.append(follower, entries(5, 1));
         follower.flushed.add(5L);
-        follower.answerNext(AppendResult.SUCCESS, 5);
+        follower.respondToNext(AppendResult.SUCCESS, 5);
 
-        assertThat(answer.join().getMatchIndex()).isEqualTo(5);
+        assertThat(response.join().getMatchIndex()).isEqualTo(5);
     }
 
     private static AppendEntriesRequestProto entries(long first, int count) {
@@ -148,7 +148,7 @@ class DurableAppendsTest {
     }
 
     private static final class ScriptedFollower implements DurableAppends.Follower {
-        final Queue<CompletableFuture<AppendEntriesReplyProto>> unanswered = new ArrayDeque<>();
+        final Queue<CompletableFuture<AppendEntriesReplyProto>> pending = new ArrayDeque<>();
         final TreeSet<Long> flushed = new TreeSet<>();
         boolean broken;
         long term = 1;
@@ -163,18 +163,18 @@ class DurableAppendsTest {
             if (broken) {
                 throw new IOException("not ready");
             }
-            CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
-            unanswered.add(answer);
-            return answer;
+            CompletableFuture<AppendEntriesReplyProto> response = new CompletableFuture<>();
+            pending.add(response);
+            return response;
         }
 
         @Override
-        public boolean holds(TermIndex entry) {
+        public boolean hasFlushed(TermIndex entry) {
             return entry.getTerm() == 1 && flushed.contains(entry.getIndex());
         }
 
-        void answerNext(AppendResult result, long match) {
-            unanswered.remove().complete(reply(result, match));
+        void respondToNext(AppendResult result, long match) {
+            pending.remove().complete(reply(result, match));
         }
     }
 }

@@ -27,7 +27,7 @@ class EntryCountTest {
 
     @Test
     void logContainsOnlyTheAppendedEntries(@TempDir Path directory) {
-        try (Cluster one = new Cluster(directory, 1)) {
+        try (InProcessCluster one = new InProcessCluster(directory, 1)) {
             one.startAll();
             one.leader();
             RatisLog log = one.log("n1");
@@ -63,7 +63,7 @@ class EntryCountTest {
     private static List<RecordedEvent> whileTwentyAreAppended(Path directory, int nodes, String kind)
             throws IOException {
         Path recorded = directory.resolve("recorded.jfr");
-        try (Cluster cluster = new Cluster(directory, nodes);
+        try (InProcessCluster cluster = new InProcessCluster(directory, nodes);
                 Recording recording = new Recording()) {
             cluster.startAll();
             RatisLog log = cluster.log(cluster.leader());
@@ -85,7 +85,7 @@ class EntryCountTest {
 
     private static void begin(RatisLog log, int number) {
         log.append(List.of(new Command.Begin(Samples.id(number), null, Duration.ofMinutes(30))))
-                .orTimeout(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

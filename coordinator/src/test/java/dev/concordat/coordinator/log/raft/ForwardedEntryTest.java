@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests entries that a follower forwards to the leader. */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class ForwardedEntryTest {
 
@@ -36,36 +36,36 @@ class ForwardedEntryTest {
 
     @Test
     void appendOnAFollowerDoesNotWaitForTheNextHeartbeat(@TempDir Path directory) {
-        try (Cluster three = new Cluster(directory, 3)) {
-            three.election.put("n2", LONG);
-            three.election.put("n3", LONG);
-            three.startAll();
-            assertThat(three.leader()).isEqualTo("n1");
-            three.log("n1").membership().handOver("n2");
-            assertThat(three.leader()).isEqualTo("n2");
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            cluster.election.put("n2", LONG);
+            cluster.election.put("n3", LONG);
+            cluster.startAll();
+            assertThat(cluster.leader()).isEqualTo("n1");
+            cluster.log("n1").membership().transferLeadership("n2");
+            assertThat(cluster.leader()).isEqualTo("n2");
 
             // Repeated, because after the first append the leader may have a message to send anyway.
             for (int i = 0; i < 50; i++) {
-                append(three.log("n3"), List.of(new Command.Begin(Samples.id(i), null, Duration.ofMinutes(30))));
+                append(cluster.log("n3"), List.of(new Command.Begin(Samples.id(i), null, Duration.ofMinutes(30))));
             }
 
-            assertThat(three.log("n2").isAskedByOthers()).isTrue();
-            assertThat(three.log("n3").isAskedByOthers()).isFalse();
+            assertThat(cluster.log("n2").hasForwardedRequests()).isTrue();
+            assertThat(cluster.log("n3").hasForwardedRequests()).isFalse();
         }
     }
 
     private static void append(RatisLog log, List<Command> commands) {
         log.append(commands)
-                .orTimeout(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 
     @Test
     void concurrentAppendsOfAllNodesShareEntriesAndGetTheirReplies(@TempDir Path directory) {
-        try (Cluster three = new Cluster(directory, 3)) {
-            three.startAll();
-            RatisLog leader = three.log(three.leader());
-            raiseLevel(three);
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            cluster.startAll();
+            RatisLog leader = cluster.log(cluster.leader());
+            raiseLevel(cluster);
             long before = leader.status().indices().last();
             List<CompletableFuture<List<Reply>>> appended = new ArrayList<>();
             List<TransactionId> begun = new ArrayList<>();
@@ -73,12 +73,12 @@ class ForwardedEntryTest {
             for (int i = 0; i < EACH * 3; i++) {
                 TransactionId id = Samples.id(i);
                 begun.add(id);
-                appended.add(three.log("n" + (i % 3 + 1))
+                appended.add(cluster.log("n" + (i % 3 + 1))
                         .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30)))));
             }
 
             assertThat(appended)
-                    .map(each -> each.orTimeout(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS)
+                    .map(each -> each.orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .join())
                     .map(replies ->
                             ((Reply.Accepted) replies.getFirst()).transaction().id())
@@ -92,35 +92,35 @@ class ForwardedEntryTest {
      */
     @Test
     void forwardedAppendsReportTrueOutcomesWhenTheLeaderDies(@TempDir Path directory) {
-        try (Cluster three = new Cluster(directory, 3)) {
-            three.startAll();
-            raiseLevel(three);
-            String leader = three.leader();
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
+            cluster.startAll();
+            raiseLevel(cluster);
+            String leader = cluster.leader();
             List<String> followers =
-                    three.nodes().stream().filter(node -> !node.equals(leader)).toList();
+                    cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
             Map<TransactionId, CompletableFuture<List<Reply>>> appended = new LinkedHashMap<>();
             for (int i = 0; i < EACH * 4; i++) {
                 TransactionId id = Samples.id(i);
                 appended.put(
                         id,
-                        three.log(followers.get(i % 2))
+                        cluster.log(followers.get(i % 2))
                                 .append(List.of(new Command.Begin(id, null, Duration.ofMinutes(30)))));
             }
             CompletableFuture.anyOf(appended.values().toArray(CompletableFuture[]::new))
                     .join();
 
-            three.crash(leader);
+            cluster.crash(leader);
 
-            Map<TransactionId, String> told = new LinkedHashMap<>();
-            appended.forEach((id, replies) -> told.put(
+            Map<TransactionId, String> reported = new LinkedHashMap<>();
+            appended.forEach((id, replies) -> reported.put(
                     id,
                     replies.handle((done, failure) -> failure == null ? "there" : outcome(failure))
-                            .orTimeout(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS)
+                            .orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .join()));
             TransactionTable table =
-                    three.log(followers.getFirst()).read().join().table();
-            assertThat(told).containsValue("there");
-            told.forEach((id, outcome) -> {
+                    cluster.log(followers.getFirst()).read().join().table();
+            assertThat(reported).containsValue("there");
+            reported.forEach((id, outcome) -> {
                 if (!outcome.equals("unknown")) {
                     assertThat(table.find(id) != null).as(id + " " + outcome).isEqualTo(outcome.equals("there"));
                 }
@@ -133,7 +133,7 @@ class ForwardedEntryTest {
         return cause instanceof LogRefusedException ? "not there" : "unknown";
     }
 
-    private static void raiseLevel(Cluster cluster) {
+    private static void raiseLevel(InProcessCluster cluster) {
         List<Command> commands = new ArrayList<>();
         cluster.nodes()
                 .forEach(node -> commands.add(new Command.AnnounceNode(

@@ -23,22 +23,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes, one of which has a nearly full disk (R3). */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class FullDiskTest {
 
     @TempDir
     Path directory = Path.of("");
 
-    private @Nullable Cluster created;
+    private @Nullable InProcessCluster created;
     private int begun;
 
     @BeforeEach
     void threeNodes() {
-        Cluster three = new Cluster(directory, 3);
-        created = three;
-        three.startAll();
-        three.leader();
+        InProcessCluster cluster = new InProcessCluster(directory, 3);
+        created = cluster;
+        cluster.startAll();
+        cluster.leader();
     }
 
     @AfterEach
@@ -46,7 +46,7 @@ class FullDiskTest {
         cluster().close();
     }
 
-    private Cluster cluster() {
+    private InProcessCluster cluster() {
         return Objects.requireNonNull(created);
     }
 
@@ -54,10 +54,10 @@ class FullDiskTest {
     void leaderLowOnDiskTransfersLeadershipAndNoNodeRejectsWork() {
         String leader = cluster().leader();
         String full = cluster().follower();
-        cluster().free.put(full, Cluster.FLOOR - 1);
-        cluster().free.put(leader, Cluster.FLOOR - 1);
+        cluster().free.put(full, InProcessCluster.MIN_FREE_BYTES - 1);
+        cluster().free.put(leader, InProcessCluster.MIN_FREE_BYTES - 1);
 
-        Awaitility.await().atMost(Cluster.BOUND).until(() -> !Set.of(leader, full)
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> !Set.of(leader, full)
                 .contains(cluster().leader()));
 
         begin(leader);
@@ -70,7 +70,7 @@ class FullDiskTest {
         String leader = cluster().leader();
         String follower = cluster().follower();
         begin(leader);
-        cluster().nodes().forEach(node -> cluster().free.put(node, Cluster.FLOOR - 1));
+        cluster().nodes().forEach(node -> cluster().free.put(node, InProcessCluster.MIN_FREE_BYTES - 1));
 
         awaitRefusal(leader);
         // Awaited too: the leader may just have transferred leadership to a node that has not checked its disk since.
@@ -80,7 +80,7 @@ class FullDiskTest {
 
         cluster().free.clear();
         Awaitility.await()
-                .atMost(Cluster.BOUND)
+                .atMost(InProcessCluster.TIMEOUT)
                 .ignoreException(CompletionException.class)
                 .until(() -> {
                     begin(follower);
@@ -89,7 +89,7 @@ class FullDiskTest {
     }
 
     private void awaitRefusal(String node) {
-        Awaitility.await().atMost(Cluster.BOUND).untilAsserted(() -> assertRefused(node));
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertRefused(node));
     }
 
     private void assertRefused(String node) {

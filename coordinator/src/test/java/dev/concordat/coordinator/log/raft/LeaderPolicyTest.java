@@ -2,7 +2,7 @@ package dev.concordat.coordinator.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.log.raft.LeaderPolicy.Decision;
+import dev.concordat.coordinator.log.raft.LeaderPolicy.Actions;
 import dev.concordat.coordinator.log.raft.LeaderPolicy.Follower;
 import dev.concordat.coordinator.log.raft.LeaderPolicy.Sample;
 import java.util.List;
@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 
 class LeaderPolicyTest {
 
-    private static final Predicate<Decision> RECONNECTS =
-            decision -> !decision.reconnect().isEmpty();
-    private static final Predicate<Decision> ACTS =
-            RECONNECTS.or(Decision::commitIsStalled).or(Decision::stepDown);
+    private static final Predicate<Actions> RECONNECTS =
+            actions -> !actions.reconnect().isEmpty();
+    private static final Predicate<Actions> ACTS =
+            RECONNECTS.or(Actions::commitStalled).or(Actions::stepDown);
 
     @Test
     void leavesAnIdleClusterAlone() {
@@ -25,7 +25,7 @@ class LeaderPolicyTest {
 
     @Test
     void leavesSlowProgressAloneHoweverLargeTheBacklog() {
-        int every = LeaderPolicy.STALLED;
+        int every = LeaderPolicy.STALL_SAMPLES;
 
         assertThat(when(ACTS, i -> sample(1_000L * i, i / every, responding(i / every))))
                 .isEmpty();
@@ -69,14 +69,14 @@ class LeaderPolicyTest {
 
     @Test
     void reportsAStalledCommitBeforeItStepsDown() {
-        assertThat(when(Decision::commitIsStalled, i -> sample(8, 7, responding(7))))
+        assertThat(when(Actions::commitStalled, i -> sample(8, 7, responding(7))))
                 .startsWith(5);
-        assertThat(when(Decision::stepDown, i -> sample(8, 7, responding(7)))).startsWith(15);
+        assertThat(when(Actions::stepDown, i -> sample(8, 7, responding(7)))).startsWith(15);
     }
 
     @Test
     void resetsItsCountsInEachTerm() {
-        assertThat(when(ACTS, i -> new Sample(i / LeaderPolicy.STALLED, 8, 7, List.of(responding(7)))))
+        assertThat(when(ACTS, i -> new Sample(i / LeaderPolicy.STALL_SAMPLES, 8, 7, List.of(responding(7)))))
                 .isEmpty();
     }
 
@@ -86,7 +86,7 @@ class LeaderPolicyTest {
     }
 
     /** Returns the samples, out of 40, after which the decision is of the given kind. */
-    private static List<Integer> when(Predicate<Decision> kind, IntFunction<Sample> samples) {
+    private static List<Integer> when(Predicate<Actions> kind, IntFunction<Sample> samples) {
         LeaderPolicy policy = new LeaderPolicy();
         return IntStream.range(0, 40)
                 .filter(i -> kind.test(policy.decide(samples.apply(i))))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that restart at an address other than the one that the cluster has for them. */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class MovedNodeTest {
 
@@ -19,11 +19,11 @@ class MovedNodeTest {
 
     @Test
     void nodeDoesNotStartIfOtherMembersHaveItsOldAddress() {
-        try (Cluster cluster = new Cluster(directory, 3)) {
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3)) {
             cluster.startAll();
             cluster.leader();
             // After this read, its log contains the other nodes' addresses.
-            assertThat(cluster.log("n2").read()).succeedsWithin(Cluster.BOUND);
+            assertThat(cluster.log("n2").read()).succeedsWithin(InProcessCluster.TIMEOUT);
             String known = cluster.options("n2").self().address();
             cluster.stop("n2");
             cluster.move("n2");
@@ -38,7 +38,7 @@ class MovedNodeTest {
 
     @Test
     void singleNodeCanChangeItsAddressAndAddMembers() {
-        try (Cluster cluster = new Cluster(directory, 1)) {
+        try (InProcessCluster cluster = new InProcessCluster(directory, 1)) {
             cluster.start("n1");
             cluster.leader();
             cluster.stop("n1");
@@ -47,11 +47,11 @@ class MovedNodeTest {
             cluster.leader();
             cluster.join("n2");
 
-            assertThat(cluster.log("n1").membership().seat(cluster.seat("n2", true), () -> {}))
+            assertThat(cluster.log("n1").membership().addOrUpdate(cluster.memberSpec("n2", true), () -> {}))
                     .isInstanceOf(MembershipChange.Done.class);
             cluster.stop("n2");
             cluster.start("n2");
-            assertThat(cluster.log("n2").read()).succeedsWithin(Cluster.BOUND);
+            assertThat(cluster.log("n2").read()).succeedsWithin(InProcessCluster.TIMEOUT);
         }
     }
 }

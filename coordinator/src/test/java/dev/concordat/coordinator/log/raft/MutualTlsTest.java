@@ -10,8 +10,8 @@ import dev.concordat.coordinator.log.MembershipChange;
 import dev.concordat.coordinator.log.Samples;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.LogTime;
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,33 +44,33 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("long")
 class MutualTlsTest {
 
-    private static final Authority AUTHORITY = Authority.named("cluster");
+    private static final TestCa AUTHORITY = TestCa.named("cluster");
 
     /** Has the real CA's name, so that clients present its certificates to a server that requests the real CA's. */
-    private static final Authority IMPOSTOR = Authority.named("cluster");
+    private static final TestCa IMPOSTOR = TestCa.named("cluster");
 
     @TempDir
     Path directory = Path.of("");
 
-    private final AtomicReference<Authority> authority = new AtomicReference<>(AUTHORITY);
+    private final AtomicReference<TestCa> authority = new AtomicReference<>(AUTHORITY);
     private final Map<String, SSLContext> contexts = new ConcurrentHashMap<>();
-    private @Nullable Cluster running;
+    private @Nullable InProcessCluster running;
 
     @BeforeEach
     void start() {
-        running = new Cluster(directory, 3);
+        running = new InProcessCluster(directory, 3);
         nodes().nodes().forEach(this::certify);
         nodes().startAll();
-        Appends.some(nodes().log(nodes().leader()), 0, 1);
+        AppendLoad.appendRange(nodes().log(nodes().leader()), 0, 1);
     }
 
     private void certify(String node) {
-        SSLContext context = authority.get().certify(node).trusting(authority.get());
+        SSLContext context = authority.get().issue(node).sslContext(authority.get());
         contexts.put(node, context);
         nodes().tls.put(node, () -> Objects.requireNonNull(contexts.get(node)));
     }
 
-    private Cluster nodes() {
+    private InProcessCluster nodes() {
         return Objects.requireNonNull(running);
     }
 
@@ -79,19 +79,19 @@ class MutualTlsTest {
         nodes().close();
     }
 
-    @InTurn
+    @SequentialInClass
     void nodesCommitOverTlsAndSurviveALeaderFailure() {
-        Appends.some(nodes().log(nodes().follower()), 1, 2);
+        AppendLoad.appendRange(nodes().log(nodes().follower()), 1, 2);
 
         nodes().crash(nodes().leader());
 
-        Appends.some(nodes().log(nodes().leader()), 2, 3);
+        AppendLoad.appendRange(nodes().log(nodes().leader()), 2, 3);
         assertThat(transactions(nodes().leader())).isEqualTo(3);
         assertThat(nodes().halts).isEmpty();
     }
 
     /** The kinds of outsider that connect to the Raft port. */
-    private enum Stranger {
+    private enum UntrustedClient {
         OF_ANOTHER_AUTHORITY,
         EXPIRED,
         WITHOUT_CERTIFICATE,
@@ -100,68 +100,68 @@ class MutualTlsTest {
         @Nullable
         SSLContext context() {
             return switch (this) {
-                case OF_ANOTHER_AUTHORITY -> IMPOSTOR.certify("n1").trusting(AUTHORITY);
-                case EXPIRED -> AUTHORITY.expired("n1").trusting(AUTHORITY);
-                case WITHOUT_CERTIFICATE -> Certified.nobodyTrusting(AUTHORITY);
+                case OF_ANOTHER_AUTHORITY -> IMPOSTOR.issue("n1").sslContext(AUTHORITY);
+                case EXPIRED -> AUTHORITY.issueExpired("n1").sslContext(AUTHORITY);
+                case WITHOUT_CERTIFICATE -> TlsIdentity.anonymousSslContext(AUTHORITY);
                 case WITHOUT_TLS -> null;
             };
         }
     }
 
-    @InTurn
+    @SequentialInClass
     void outsidersCanNeitherQueryNorAppend() throws IOException {
         String leader = nodes().leader();
-        SSLContext member = AUTHORITY.certify("n1").trusting(AUTHORITY);
-        assertThat(ask(leader, member)).isPresent();
+        SSLContext member = AUTHORITY.issue("n1").sslContext(AUTHORITY);
+        assertThat(query(leader, member)).isPresent();
         assertThat(append(leader, member, 1).isSuccess()).isTrue();
 
-        assertThat(Stranger.values()).allSatisfy(stranger -> {
-            assertThatThrownBy(() -> ask(leader, stranger.context())).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> append(leader, stranger.context(), 2)).isInstanceOf(IOException.class);
+        assertThat(UntrustedClient.values()).allSatisfy(untrustedClient -> {
+            assertThatThrownBy(() -> query(leader, untrustedClient.context())).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> append(leader, untrustedClient.context(), 2)).isInstanceOf(IOException.class);
         });
         assertThat(transactions(leader)).isEqualTo(2);
     }
 
-    @InTurn
+    @SequentialInClass
     void nodeCanJoinOnlyWithACertificateOfTheClusterCa() {
-        SSLContext foreign = IMPOSTOR.certify("n4").trusting(AUTHORITY);
+        SSLContext foreign = IMPOSTOR.issue("n4").sslContext(AUTHORITY);
         nodes().tls.put("n4", () -> foreign);
         nodes().join("n4");
         ClusterMembership members = nodes().log(nodes().leader()).membership();
 
-        assertThat(members.seat(nodes().seat("n4", true), () -> {})).isInstanceOf(MembershipChange.Unfinished.class);
+        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {})).isInstanceOf(MembershipChange.Unfinished.class);
         assertThat(nodes().log("n4").applied().table().byId()).isEmpty();
 
         nodes().stop("n4");
         certify("n4");
         nodes().start("n4");
-        assertThat(members.seat(nodes().seat("n4", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
     }
 
     /** Simulates a CA rotation: nodes that keep running accept the new CA and reject the old one. */
-    @InTurn
+    @SequentialInClass
     void certificatesChangeWithoutARestart() {
-        SSLContext old = AUTHORITY.certify("n1").trusting(AUTHORITY, IMPOSTOR);
+        SSLContext old = AUTHORITY.issue("n1").sslContext(AUTHORITY, IMPOSTOR);
         String back = nodes().follower();
         authority.set(IMPOSTOR);
         nodes().nodes().forEach(this::certify);
 
         nodes().stop(back);
         String leader = nodes().leader();
-        Appends.some(nodes().log(leader), 1, 5);
+        AppendLoad.appendRange(nodes().log(leader), 1, 5);
         nodes().start(back);
 
-        Awaitility.await().atMost(Cluster.BOUND).until(() -> transactions(back) == 5);
-        assertThatThrownBy(() -> ask(leader, old)).isInstanceOf(IOException.class);
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> transactions(back) == 5);
+        assertThatThrownBy(() -> query(leader, old)).isInstanceOf(IOException.class);
     }
 
     private int transactions(String node) {
         return nodes().log(node).applied().table().byId().size();
     }
 
-    private Optional<MembershipView> ask(String node, @Nullable SSLContext context) throws IOException {
-        try (Administration stranger = new Administration(group(node), wire(node, context), Duration.ofSeconds(5))) {
-            return stranger.ask(peer(node));
+    private Optional<MembershipView> query(String node, @Nullable SSLContext context) throws IOException {
+        try (RaftAdminClient stranger = new RaftAdminClient(group(node), wire(node, context), Duration.ofSeconds(5))) {
+            return stranger.queryMembership(peer(node));
         }
     }
 
@@ -180,7 +180,7 @@ class MutualTlsTest {
                     .setClientId(client)
                     .setServerId(peer(node).getId())
                     .setGroupId(group(node))
-                    .setCallId(EntrySender.newCall())
+                    .setCallId(EntrySender.newCallId())
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(EntryCodec.encode(entry))))
                     .setType(RaftClientRequest.writeRequestType())
                     .setTimeoutMs(5_000)
@@ -188,8 +188,8 @@ class MutualTlsTest {
         }
     }
 
-    private Wire wire(String node, @Nullable SSLContext context) {
-        return Wire.of(nodes().options(node).withTls(context == null ? null : () -> context));
+    private RaftTransport wire(String node, @Nullable SSLContext context) {
+        return RaftTransport.of(nodes().options(node).withTls(context == null ? null : () -> context));
     }
 
     private RaftPeer peer(String node) {

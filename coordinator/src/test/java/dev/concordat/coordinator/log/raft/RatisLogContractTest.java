@@ -29,8 +29,8 @@ class RatisLogContractTest {
     abstract static class Clustered extends ReplicatedLogContract {
 
         private Path directory = Path.of("");
-        private final Map<String, Seen> observers = new TreeMap<>();
-        private @Nullable Cluster cluster;
+        private final Map<String, RecordingObserver> observers = new TreeMap<>();
+        private @Nullable InProcessCluster cluster;
         private String node = "";
 
         abstract int size();
@@ -42,19 +42,19 @@ class RatisLogContractTest {
 
         @BeforeEach
         void start() {
-            if (cluster == null || !cluster.runs(node)) {
+            if (cluster == null || !cluster.isRunning(node)) {
                 stop();
                 open();
             }
             // Another node may be the leader by now.
-            node = leads() ? cluster().leader() : cluster().follower();
+            node = isLeader() ? cluster().leader() : cluster().follower();
         }
 
         private void open() {
-            Cluster started = new Cluster(newDirectory(), size());
+            InProcessCluster started = new InProcessCluster(newDirectory(), size());
             cluster = started;
             for (String name : started.nodes()) {
-                Seen observer = new Seen();
+                RecordingObserver observer = new RecordingObserver();
                 observers.put(name, observer);
                 started.start(name, observer);
             }
@@ -76,7 +76,7 @@ class RatisLogContractTest {
             }
         }
 
-        private Cluster cluster() {
+        private InProcessCluster cluster() {
             return Objects.requireNonNull(cluster);
         }
 
@@ -86,7 +86,7 @@ class RatisLogContractTest {
         }
 
         @Override
-        protected Seen seen() {
+        protected RecordingObserver observer() {
             return Objects.requireNonNull(observers.get(node));
         }
     }
@@ -99,7 +99,7 @@ class RatisLogContractTest {
         }
 
         @Override
-        protected boolean leads() {
+        protected boolean isLeader() {
             return true;
         }
     }
@@ -112,7 +112,7 @@ class RatisLogContractTest {
         }
 
         @Override
-        protected boolean leads() {
+        protected boolean isLeader() {
             return true;
         }
     }
@@ -125,7 +125,7 @@ class RatisLogContractTest {
         }
 
         @Override
-        protected boolean leads() {
+        protected boolean isLeader() {
             return false;
         }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests replacing permanently failed nodes under client load. {@code -Dconcordat.replacements=} sets the number of
  * replacements.
  */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class ReplacementTest {
 
@@ -28,27 +28,27 @@ class ReplacementTest {
 
     @Test
     void everyAcknowledgedAppendOutlivesTheNodes() {
-        try (Cluster cluster = new Cluster(directory, 3, 200)) {
+        try (InProcessCluster cluster = new InProcessCluster(directory, 3, 200)) {
             cluster.startAll();
             cluster.leader();
             List<String> members = new ArrayList<>(cluster.nodes());
-            AtomicReference<String> asked = new AtomicReference<>("n1");
-            Appends flow = Appends.flow(() -> cluster.log(asked.get()));
+            AtomicReference<String> requested = new AtomicReference<>("n1");
+            AppendLoad flow = AppendLoad.start(() -> cluster.log(requested.get()));
             try (flow) {
                 for (int i = 0; i < REPLACEMENTS; i++) {
-                    flow.go(30);
+                    flow.awaitMore(30);
                     // The leader, then a follower, and so on.
                     String victim = i % 2 == 0 ? cluster.leader() : cluster.follower();
                     String next = "n" + (4 + i);
                     members.remove(victim);
-                    asked.set(members.getFirst());
+                    requested.set(members.getFirst());
                     replace(cluster, victim, next, members.getFirst());
                     members.add(next);
                 }
-                flow.go(30);
+                flow.awaitMore(30);
             }
             for (String node : members) {
-                Awaitility.await().atMost(Cluster.BOUND).untilAsserted(() -> assertThat(
+                Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(
                                 cluster.log(node).applied().table().byId().keySet())
                         .containsAll(flow.acknowledged()));
             }
@@ -59,23 +59,23 @@ class ReplacementTest {
         }
     }
 
-    private static void replace(Cluster cluster, String victim, String next, String asked) {
+    private static void replace(InProcessCluster cluster, String victim, String next, String requested) {
         cluster.stop(victim);
-        assertThat(done(() -> cluster.log(asked).membership().remove(victim, () -> {})))
+        assertThat(done(() -> cluster.log(requested).membership().remove(victim, () -> {})))
                 .isTrue();
         cluster.join(next);
-        assertThat(done(() -> cluster.log(asked).membership().seat(cluster.seat(next, true), () -> {})))
+        assertThat(done(() -> cluster.log(requested).membership().addOrUpdate(cluster.memberSpec(next, true), () -> {})))
                 .isTrue();
     }
 
     /** Makes the change and returns whether it is done. Like an operator, it repeats a change that did not finish. */
     private static boolean done(Supplier<MembershipChange> change) {
         for (int i = 0; i < 3; i++) {
-            MembershipChange end = change.get();
-            if (end instanceof MembershipChange.Done || (i > 0 && end instanceof MembershipChange.NotMember)) {
+            MembershipChange deadline = change.get();
+            if (deadline instanceof MembershipChange.Done || (i > 0 && deadline instanceof MembershipChange.NotMember)) {
                 return true;
             }
-            System.out.println("asked again after " + end);
+            System.out.println("asked again after " + deadline);
         }
         return false;
     }

@@ -22,7 +22,7 @@ class SegmentNamesTest {
     private SegmentNames names = new SegmentNames(directory);
 
     @BeforeEach
-    void look() throws IOException {
+    void scan() throws IOException {
         names = new SegmentNames(directory);
         add("log_0-9");
         add("raft-meta");
@@ -34,31 +34,31 @@ class SegmentNamesTest {
 
     @Test
     void listsOnlySegmentFiles() throws IOException {
-        assertThat(names.present()).containsExactly("log_0-9");
+        assertThat(names.current()).containsExactly("log_0-9");
     }
 
     /** This happens within one tick of the file system's clock. */
     @Test
     void detectsASegmentAlthoughTheDirectoryTimestampIsUnchanged() throws IOException {
-        names.present();
+        names.current();
         FileTime before = Files.getLastModifiedTime(directory);
 
         add("log_inprogress_10");
         Files.setLastModifiedTime(directory, before);
 
-        assertThat(names.present()).containsExactlyInAnyOrder("log_0-9", "log_inprogress_10");
+        assertThat(names.current()).containsExactlyInAnyOrder("log_0-9", "log_inprogress_10");
     }
 
     @Test
     void aDirectoryThatHasNotChangedForLongIsNotRead() throws IOException {
         Files.setLastModifiedTime(directory, LONG_AGO);
-        names.present();
+        names.current();
 
         add("log_inprogress_10");
         Files.setLastModifiedTime(directory, LONG_AGO);
-        assertThat(names.present()).containsExactly("log_0-9");
+        assertThat(names.current()).containsExactly("log_0-9");
 
         add("log_inprogress_20");
-        assertThat(names.present()).hasSize(3);
+        assertThat(names.current()).hasSize(3);
     }
 }

@@ -59,17 +59,17 @@ class SnapshotFilesTest {
     }
 
     static RaftStorage storageIn(Path directory) {
-        return answering(
+        return stub(
                 RaftStorage.class,
                 "getStorageDir",
-                answering(RaftStorageDirectory.class, "getStateMachineDir", directory.toFile()));
+                stub(RaftStorageDirectory.class, "getStateMachineDir", directory.toFile()));
     }
 
-    private static <T> T answering(Class<T> type, String name, Object answer) {
-        Map<String, Object> answers = Map.of(name, answer);
+    private static <T> T stub(Class<T> type, String name, Object response) {
+        Map<String, Object> responses = Map.of(name, response);
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (self, method, arguments) -> answers.get(method.getName())));
+                (self, method, arguments) -> responses.get(method.getName())));
     }
 }

@@ -25,10 +25,10 @@ class SnapshotWriterTest {
     Path directory = Path.of("");
 
     private final SnapshotFiles files = new SnapshotFiles();
-    private final CountDownLatch asked = new CountDownLatch(1);
-    private final CountDownLatch told = new CountDownLatch(1);
-    private volatile SnapshotWriter.Point applied =
-            new SnapshotWriter.Point(new Slow(OLDER, asked, told), CoordinatorState.empty());
+    private final CountDownLatch requested = new CountDownLatch(1);
+    private final CountDownLatch reported = new CountDownLatch(1);
+    private volatile SnapshotWriter.Checkpoint applied =
+            new SnapshotWriter.Checkpoint(new Slow(OLDER, requested, reported), CoordinatorState.empty());
     private final SnapshotWriter writer = new SnapshotWriter(files, () -> applied);
 
     @BeforeEach
@@ -44,7 +44,7 @@ class SnapshotWriterTest {
         public long getTerm() {
             asked.countDown();
             try {
-                assertThat(told.await(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS))
+                assertThat(told.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
@@ -60,7 +60,7 @@ class SnapshotWriterTest {
 
     @Test
     void publishesAWrittenSnapshotOnce() throws IOException {
-        told.countDown();
+        reported.countDown();
         writer.write();
 
         assertThat(writer.publishOrStart()).isEqualTo(OLDER.getIndex());
@@ -69,7 +69,7 @@ class SnapshotWriterTest {
 
     @Test
     void writesADueSnapshotOnAPlatformThread() throws Exception {
-        told.countDown();
+        reported.countDown();
         CompletableFuture<Thread> writing = new CompletableFuture<>();
         SnapshotWriter watched = new SnapshotWriter(files, () -> {
             writing.complete(Thread.currentThread());
@@ -78,8 +78,8 @@ class SnapshotWriterTest {
 
         watched.publishOrStart();
 
-        Thread thread = writing.get(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS);
-        assertThat(thread.join(Cluster.BOUND)).isTrue();
+        Thread thread = writing.get(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(thread.join(InProcessCluster.TIMEOUT)).isTrue();
         assertThat(thread.isVirtual()).isFalse();
     }
 
@@ -91,7 +91,7 @@ class SnapshotWriterTest {
             return null;
         });
         Thread.ofPlatform().start(write);
-        assertThat(asked.await(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(requested.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         FutureTask<Void> installation = new FutureTask<>(() -> {
             writer.install(this::load);
             return null;
@@ -99,9 +99,9 @@ class SnapshotWriterTest {
         Thread installs = Thread.ofPlatform().start(installation);
         await().until(() -> installation.isDone() || installs.getState() == Thread.State.WAITING);
 
-        told.countDown();
-        write.get(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS);
-        installation.get(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS);
+        reported.countDown();
+        write.get(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        installation.get(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(writer.publishOrStart()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
         assertThat(files.getLatestSnapshot())
@@ -112,6 +112,6 @@ class SnapshotWriterTest {
         files.write(NEWER, CoordinatorState.empty());
         files.forceInstalled();
         assertThat(files.load()).isNotNull();
-        applied = new SnapshotWriter.Point(NEWER, CoordinatorState.empty());
+        applied = new SnapshotWriter.Checkpoint(NEWER, CoordinatorState.empty());
     }
 }

@@ -34,16 +34,16 @@ class StalledReplicationTest {
     /** The name of a transaction, and so part of its entry and of no heartbeat. */
     private static final String MARKER = "freezes-its-connection";
 
-    private static final Duration BOUND = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Map<List<String>, FaultyLink> links = new HashMap<>();
-    private Cluster cluster;
+    private InProcessCluster cluster;
     private String leader;
     private String follower;
 
     @BeforeEach
     void startThreeNodesBehindRelays(@TempDir Path directory) throws IOException {
-        cluster = new Cluster(directory, 3);
+        cluster = new InProcessCluster(directory, 3);
         for (String node : cluster.nodes()) {
             cluster.views.put(node, membersBehindRelays(node));
         }
@@ -101,7 +101,7 @@ class StalledReplicationTest {
         await(() -> !isConfirmed(follower));
 
         await(() -> isConfirmed(follower));
-        assertThat(cluster.log(follower).read()).succeedsWithin(BOUND);
+        assertThat(cluster.log(follower).read()).succeedsWithin(TIMEOUT);
     }
 
     @Test
@@ -110,10 +110,10 @@ class StalledReplicationTest {
 
         var unused = begin(leader, 1, MARKER);
 
-        await(() -> cluster.vitals(leader).commitIsStalled());
+        await(() -> cluster.vitals(leader).isCommitStalled());
         await(() -> others(leader).stream().anyMatch(node -> status(node).ready()));
         begin(cluster.leader(), 2, "plain").join();
-        await(() -> !cluster.vitals(leader).commitIsStalled());
+        await(() -> !cluster.vitals(leader).isCommitStalled());
     }
 
     @Test
@@ -123,7 +123,7 @@ class StalledReplicationTest {
 
         Awaitility.await()
                 .during(Duration.ofSeconds(12))
-                .atMost(BOUND)
+                .atMost(TIMEOUT)
                 .failFast(() -> !cluster.nodes().stream().allMatch(this::isConfirmed))
                 .until(() -> closedConnections() == closed);
 
@@ -145,7 +145,7 @@ class StalledReplicationTest {
     }
 
     private boolean isConfirmed(String node) {
-        return cluster.vitals(node).leaderConfirmed();
+        return cluster.vitals(node).isLeaderConfirmed();
     }
 
     private LogStatus status(String node) {
@@ -161,6 +161,6 @@ class StalledReplicationTest {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(BOUND).until(condition);
+        Awaitility.await().atMost(TIMEOUT).until(condition);
     }
 }

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node halts on storage failures that Ratis would only log. */
-@OneClusterAtATime
+@SequentialClusterTests
 @Tag("long")
 class StorageGuardTest {
 
     @TempDir
     Path directory = Path.of("");
 
-    private @Nullable Cluster created;
+    private @Nullable InProcessCluster created;
 
     @AfterEach
     void stop() {
@@ -36,23 +36,23 @@ class StorageGuardTest {
 
     @Test
     void aNodeThatCannotWriteItsVoteHalts() throws IOException {
-        Cluster three = new Cluster(directory, 3);
-        created = three;
-        three.startAll();
-        String leader = three.leader();
-        String voter = three.follower();
+        InProcessCluster cluster = new InProcessCluster(directory, 3);
+        created = cluster;
+        cluster.startAll();
+        String leader = cluster.leader();
+        String voter = cluster.follower();
         // A directory in the place of the temporary file: it can be neither opened nor replaced.
         Files.createDirectories(meta(voter).resolveSibling("raft-meta.tmp").resolve("in-the-way"));
 
-        three.stop(leader);
+        cluster.stop(leader);
 
-        Awaitility.await().atMost(Cluster.BOUND).untilAsserted(() -> assertThat(three.halts)
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.halts)
                 .anyMatch(halt -> halt.startsWith(voter) && halt.contains("raft-meta cannot be written")));
     }
 
     @Test
     void aNodeWhoseSegmentsCannotBeListedHaltsInsteadOfAcknowledging() throws IOException {
-        Cluster one = new Cluster(directory, 1);
+        InProcessCluster one = new InProcessCluster(directory, 1);
         created = one;
         one.startAll();
         one.leader();
@@ -61,7 +61,7 @@ class StorageGuardTest {
 
         var append = one.log("n1").append(List.of(new Command.Begin(Samples.id(1), null, Duration.ofMinutes(1))));
 
-        Awaitility.await().atMost(Cluster.BOUND).untilAsserted(() -> assertThat(one.halts)
+        Awaitility.await().atMost(InProcessCluster.TIMEOUT).untilAsserted(() -> assertThat(one.halts)
                 .anyMatch(halt -> halt.contains("the log cannot be written")));
         assertThat(append.handle((replies, failure) -> failure != null)
                         .orTimeout(30, TimeUnit.SECONDS)

@@ -22,29 +22,29 @@ import org.junit.jupiter.api.Test;
  */
 class UnreadyLeaderTest {
 
-    private static final CompletableFuture<ReadIndexReplyProto> ANSWER =
+    private static final CompletableFuture<ReadIndexReplyProto> RESPONSE =
             CompletableFuture.completedFuture(ReadIndexReplyProto.getDefaultInstance());
 
     @Test
     void aLeaderThatIsNotReadyRefusesTheReadsOfOthers() throws IOException {
-        assertThat(asked(true, false)).isCompletedExceptionally();
+        assertThat(read(true, false)).isCompletedExceptionally();
     }
 
     @Test
     void readyLeaderServesReads() throws IOException {
-        assertThat(asked(true, true)).isSameAs(ANSWER);
+        assertThat(read(true, true)).isSameAs(RESPONSE);
     }
 
     @Test
     void nonLeaderReturnsItsOwnResponse() throws IOException {
-        assertThat(asked(false, false)).isSameAs(ANSWER);
+        assertThat(read(false, false)).isSameAs(RESPONSE);
     }
 
-    private static CompletableFuture<ReadIndexReplyProto> asked(boolean leads, boolean ready) throws IOException {
-        DivisionInfo info = answering(DivisionInfo.class, Map.of("isLeader", leads, "isLeaderReady", ready));
-        RaftServer.Division division = answering(RaftServer.Division.class, Map.of("getInfo", info));
-        RaftServer server = answering(RaftServer.class, Map.of("getDivision", division, "readIndexAsync", ANSWER));
-        return DurableRpc.durable(server, new JointAppends(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run))
+    private static CompletableFuture<ReadIndexReplyProto> read(boolean leads, boolean ready) throws IOException {
+        DivisionInfo info = stub(DivisionInfo.class, Map.of("isLeader", leads, "isLeaderReady", ready));
+        RaftServer.Division division = stub(RaftServer.Division.class, Map.of("getInfo", info));
+        RaftServer server = stub(RaftServer.class, Map.of("getDivision", division, "readIndexAsync", RESPONSE));
+        return DurableRpc.wrap(server, new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run))
                 .readIndexAsync(ReadIndexRequestProto.newBuilder()
                         .setServerRequest(RaftRpcRequestProto.newBuilder()
                                 .setRaftGroupId(RaftGroupIdProto.newBuilder()
@@ -52,10 +52,10 @@ class UnreadyLeaderTest {
                         .build());
     }
 
-    private static <T> T answering(Class<T> type, Map<String, Object> answers) {
+    private static <T> T stub(Class<T> type, Map<String, Object> responses) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (self, method, arguments) -> answers.get(method.getName())));
+                (self, method, arguments) -> responses.get(method.getName())));
     }
 }

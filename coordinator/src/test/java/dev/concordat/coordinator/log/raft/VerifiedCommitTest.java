@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // set before each test
 class VerifiedCommitTest {
 
-    private Cluster cluster;
+    private InProcessCluster cluster;
     private RatisLog follower;
 
     @BeforeEach
     void startFollower(@TempDir Path directory) {
-        cluster = new Cluster(directory, 3);
+        cluster = new InProcessCluster(directory, 3);
         cluster.election.put("n1", Duration.ofMinutes(1));
         follower = cluster.start("n1");
     }
@@ -66,9 +66,9 @@ class VerifiedCommitTest {
     }
 
     private AppendResult send(AppendEntriesRequestProto.Builder request) throws IOException {
-        RaftServer asLeadersSeeIt = DurableRpc.durable(
-                follower.server(), new JointAppends(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
-        return asLeadersSeeIt.appendEntriesAsync(request.build()).join().getResult();
+        RaftServer rpcServer = DurableRpc.wrap(
+                follower.server(), new AppendBatcher(() -> 1, () -> false, Duration.ofSeconds(1), Runnable::run));
+        return rpcServer.appendEntriesAsync(request.build()).join().getResult();
     }
 
     private AppendEntriesRequestProto.Builder from(String leader, long term, long commit) {

@@ -43,7 +43,7 @@ class WatchdogTest {
                 () -> {},
                 () -> {},
                 vitals,
-                new MembershipCheck(new NodeIdentity(options), Wire.of(options), halt),
+                new MembershipCheck(new NodeIdentity(options), RaftTransport.of(options), halt),
                 halt)) {
             watchdog.start();
 
@@ -62,7 +62,7 @@ class WatchdogTest {
                 });
     }
 
-    private static final class EndlessCollection implements HeapMonitor.Probe {
+    private static final class EndlessCollection implements HeapMonitor.HeapProbe {
 
         @Override
         public long maxBytes() {

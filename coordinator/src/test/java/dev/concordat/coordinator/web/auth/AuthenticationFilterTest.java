@@ -3,11 +3,11 @@ package dev.concordat.coordinator.web.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.security.AccessRules;
-import dev.concordat.coordinator.security.Bearers;
+import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.security.UnprovenException;
+import dev.concordat.coordinator.security.TokenUnverifiableException;
 import dev.concordat.coordinator.web.problem.HistoryLink;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import jakarta.servlet.ServletException;
@@ -32,9 +32,9 @@ class AuthenticationFilterTest {
         return response;
     }
 
-    private static AuthenticationFilter filter(Bearers bearers, int perSecond) {
+    private static AuthenticationFilter filter(TokenAuthenticator tokenAuthenticator, int perSecond) {
         return new AuthenticationFilter(
-                new AccessRules(null, null, List.of(bearers), null),
+                new AccessRules(null, null, List.of(tokenAuthenticator), null),
                 new RateLimit(perSecond),
                 new ProblemWriter(new JsonMapper(), new HistoryLink(false)));
     }
@@ -57,7 +57,7 @@ class AuthenticationFilterTest {
     void tokenThatCannotBeVerifiedNowGetsServiceUnavailable() throws Exception {
         AuthenticationFilter filter = filter(
                 token -> {
-                    throw new UnprovenException("the server is gone", new IOException());
+                    throw new TokenUnverifiableException("the server is gone", new IOException());
                 },
                 0);
 

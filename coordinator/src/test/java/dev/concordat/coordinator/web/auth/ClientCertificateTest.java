@@ -8,7 +8,7 @@ import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.problem.HistoryLink;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
-import dev.concordat.verification.support.Authority;
+import dev.concordat.verification.support.TestCa;
 import jakarta.servlet.ServletException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class ClientCertificateTest {
 
-    private static final Authority AUTHORITY = Authority.named("callers");
+    private static final TestCa AUTHORITY = TestCa.named("callers");
 
     private final AuthenticationFilter filter = new AuthenticationFilter(
             new AccessRules(null, null, List.of(), new CertificateRules(List.of("ann"), List.of("grafana"))),
@@ -33,7 +33,7 @@ class ClientCertificateTest {
             new ProblemWriter(new JsonMapper(), new HistoryLink(false)));
 
     private static X509Certificate certificate(String name) throws CertificateException {
-        byte[] pem = AUTHORITY.certify(name).certificatePem().getBytes(StandardCharsets.US_ASCII);
+        byte[] pem = AUTHORITY.issue(name).certificatePem().getBytes(StandardCharsets.US_ASCII);
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem));
     }
@@ -61,7 +61,7 @@ class ClientCertificateTest {
 
         MockHttpServletRequest operator = request("POST", true, certificate("ann"));
         assertThat(status(operator)).isEqualTo(200);
-        assertThat(Callers.operator(operator).name()).isEqualTo("ann");
+        assertThat(Callers.requireOperator(operator).name()).isEqualTo("ann");
     }
 
     @Test

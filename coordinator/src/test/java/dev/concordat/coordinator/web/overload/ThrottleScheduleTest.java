@@ -14,21 +14,21 @@ class ThrottleScheduleTest {
     private final ThrottleSchedule turns = new ThrottleSchedule();
 
     private long[] takeAtOnce(int refusals, long now) {
-        return LongStream.range(0, refusals).map(i -> turns.take(now)).toArray();
+        return LongStream.range(0, refusals).map(i -> turns.recordRejection(now)).toArray();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, -5 * SECOND, Long.MAX_VALUE})
     void firstRejectionsOfASecondAreNotDelayed(long now) {
         assertThat(takeAtOnce(ThrottleSchedule.PER_SECOND, now)).containsOnly(0);
-        assertThat(turns.take(now)).isPositive();
+        assertThat(turns.recordRejection(now)).isPositive();
     }
 
     @Test
     void rejectionsWithinTheRateAreNeverDelayed() {
         long each = SECOND / ThrottleSchedule.PER_SECOND + 1;
 
-        assertThat(LongStream.range(0, 10L * ThrottleSchedule.PER_SECOND).map(i -> turns.take(i * each)))
+        assertThat(LongStream.range(0, 10L * ThrottleSchedule.PER_SECOND).map(i -> turns.recordRejection(i * each)))
                 .containsOnly(0L);
     }
 
@@ -43,17 +43,17 @@ class ThrottleScheduleTest {
 
     @Test
     void newClientsAreDelayedWithJitterOnlyWhileOthersWait() {
-        assertThat(turns.ofNewcomer(0)).isZero();
+        assertThat(turns.newConnectionDelay(0)).isZero();
         takeAtOnce(ThrottleSchedule.PER_SECOND, 0);
-        assertThat(turns.ofNewcomer(0)).isZero();
+        assertThat(turns.newConnectionDelay(0)).isZero();
         long[] waits = takeAtOnce(ThrottleSchedule.PER_SECOND / 2, 0);
         long last = waits[waits.length - 1];
 
-        assertThat(LongStream.range(0, 1_000).map(i -> turns.ofNewcomer(0)))
+        assertThat(LongStream.range(0, 1_000).map(i -> turns.newConnectionDelay(0)))
                 .allMatch(wait -> wait >= last / 2 && wait <= last)
                 .anyMatch(wait -> wait < last * 5 / 8)
                 .anyMatch(wait -> wait > last * 7 / 8);
-        assertThat(turns.ofNewcomer(SECOND)).isZero();
+        assertThat(turns.newConnectionDelay(SECOND)).isZero();
     }
 
     @Test
@@ -61,9 +61,9 @@ class ThrottleScheduleTest {
         takeAtOnce(100 * ThrottleSchedule.PER_SECOND, 0);
 
         assertThat(LongStream.of(takeAtOnce(1_000, 0)))
-                .allMatch(wait -> wait >= ThrottleSchedule.LONGEST * 3 / 4 && wait <= ThrottleSchedule.LONGEST)
-                .anyMatch(wait -> wait < ThrottleSchedule.LONGEST * 13 / 16)
-                .anyMatch(wait -> wait > ThrottleSchedule.LONGEST * 15 / 16);
-        assertThat(turns.take(3 * SECOND)).as("soon after, they are forgotten").isZero();
+                .allMatch(wait -> wait >= ThrottleSchedule.MAX_DELAY_NANOS * 3 / 4 && wait <= ThrottleSchedule.MAX_DELAY_NANOS)
+                .anyMatch(wait -> wait < ThrottleSchedule.MAX_DELAY_NANOS * 13 / 16)
+                .anyMatch(wait -> wait > ThrottleSchedule.MAX_DELAY_NANOS * 15 / 16);
+        assertThat(turns.recordRejection(3 * SECOND)).as("soon after, they are forgotten").isZero();
     }
 }

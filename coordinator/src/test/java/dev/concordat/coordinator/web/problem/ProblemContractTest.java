@@ -24,7 +24,7 @@ class ProblemContractTest {
     void everyRejectionCountsAsADefiniteResponse(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
-        assertThat(reply instanceof RequestResult.Answered)
+        assertThat(reply instanceof RequestResult.Responded)
                 .isEqualTo(problem.status() < 500 && problem.status() != 429);
     }
 

@@ -9,11 +9,11 @@ class RetryAfterPolicyTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final RetryAfterPolicy crowd = new RetryAfterPolicy();
+    private final RetryAfterPolicy policy = new RetryAfterPolicy();
 
     private int longestOf(int refusals, long nanos) {
         return IntStream.range(0, refusals)
-                .map(i -> crowd.secondsAway(nanos + i))
+                .map(i -> policy.nextDelaySeconds(nanos + i))
                 .max()
                 .orElseThrow();
     }

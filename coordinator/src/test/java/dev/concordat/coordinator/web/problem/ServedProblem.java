@@ -20,6 +20,6 @@ public record ServedProblem(int status, String type, String reason, String detai
 
     /** Rejects a transaction whose time is too far ahead of the node's clock. */
     public static void checkTime(InstantSource clock, TransactionId id) {
-        new Identifiers(clock).present(id);
+        new Identifiers(clock).requireNotFuture(id);
     }
 }

@@ -27,7 +27,7 @@ class ReadIndexHeartbeatsTest {
         CompletableFuture<Long> read = read(7);
         assertThat(read).isNotDone();
 
-        answers(n2, n2.call());
+        respond(n2, n2.call());
 
         assertThat(read).isCompletedWithValue(7L);
     }
@@ -36,21 +36,21 @@ class ReadIndexHeartbeatsTest {
     void requestsAHeartbeatToEveryFollowerImmediately() {
         var unused = read(7);
 
-        assertThat(n2.asked).isEqualTo(1);
-        assertThat(n3.asked).isEqualTo(1);
+        assertThat(n2.requested).isEqualTo(1);
+        assertThat(n3.requested).isEqualTo(1);
     }
 
     /** The class in Ratis 3.3.0 confirms the second read without contacting any follower. */
     @Test
     void confirmationOfOneReadDoesNotConfirmALaterOne() {
         CompletableFuture<Long> first = read(7);
-        answers(n2, n2.call());
+        respond(n2, n2.call());
         assertThat(first).isCompleted();
 
         CompletableFuture<Long> second = read(7);
 
         assertThat(second).isNotDone();
-        answers(n3, n3.call());
+        respond(n3, n3.call());
         assertThat(second).isCompletedWithValue(7L);
     }
 
@@ -61,7 +61,7 @@ class ReadIndexHeartbeatsTest {
         long before = n2.call();
         CompletableFuture<Long> second = read(7);
 
-        answers(n2, before);
+        respond(n2, before);
 
         assertThat(first).isCompleted();
         assertThat(second).isNotDone();
@@ -72,7 +72,7 @@ class ReadIndexHeartbeatsTest {
         long before = n2.call();
         CompletableFuture<Long> read = read(7);
 
-        answers(n2, before);
+        respond(n2, before);
 
         assertThat(read).isNotDone();
     }
@@ -82,10 +82,10 @@ class ReadIndexHeartbeatsTest {
         long before = n2.call();
         var unused = read(7);
 
-        answers(n2, before);
+        respond(n2, before);
 
-        assertThat(n2.asked).isEqualTo(2);
-        assertThat(n3.asked).isEqualTo(1);
+        assertThat(n2.requested).isEqualTo(2);
+        assertThat(n3.requested).isEqualTo(1);
     }
 
     @Test
@@ -97,9 +97,9 @@ class ReadIndexHeartbeatsTest {
         }
         CompletableFuture<Long> read = read(7);
 
-        answers(earlier, before);
+        respond(earlier, before);
         assertThat(read).isNotDone();
-        answers(earlier, earlier.call());
+        respond(earlier, earlier.call());
         assertThat(read).isCompleted();
     }
 
@@ -110,10 +110,10 @@ class ReadIndexHeartbeatsTest {
         others = List.of(n2, n3, n4);
         CompletableFuture<Long> read = read(7);
 
-        answers(n2, n2.call());
-        answers(n4, n4.call());
+        respond(n2, n2.call());
+        respond(n4, n4.call());
         assertThat(read).isNotDone();
-        answers(n4, n4.call());
+        respond(n4, n4.call());
 
         assertThat(read).isCompleted();
     }
@@ -132,10 +132,10 @@ class ReadIndexHeartbeatsTest {
         members = 5;
         CompletableFuture<Long> read = read(7);
 
-        answers(n2, n2.call());
-        answers(n2, n2.call());
+        respond(n2, n2.call());
+        respond(n2, n2.call());
         assertThat(read).isNotDone();
-        answers(n3, n3.call());
+        respond(n3, n3.call());
 
         assertThat(read).isCompleted();
     }
@@ -159,7 +159,7 @@ class ReadIndexHeartbeatsTest {
                 .getFuture();
     }
 
-    private void answers(Follower follower, long call) {
+    private void respond(Follower follower, long call) {
         heartbeats.onAppendEntriesReply(follower.appender(), reply(call, true), this::isMajority);
     }
 
@@ -179,7 +179,7 @@ class ReadIndexHeartbeatsTest {
         private final RaftPeerId id;
         private final LogAppender appender;
         private long calls;
-        private int asked;
+        private int requested;
 
         Follower(String name) {
             this.id = RaftPeerId.valueOf(name);
@@ -191,7 +191,7 @@ class ReadIndexHeartbeatsTest {
                         case "getCallId" -> calls;
                         case "getCallIdComparator" -> Comparator.<Long>naturalOrder();
                         case "triggerHeartbeat" -> {
-                            asked++;
+                            requested++;
                             yield null;
                         }
                         default -> throw new UnsupportedOperationException(method.toString());

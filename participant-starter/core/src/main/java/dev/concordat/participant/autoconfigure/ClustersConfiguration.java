@@ -37,21 +37,21 @@ class ClustersConfiguration {
             NodeSources sources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<ObservationRegistry> observations) {
-        ConcordatProperties.Coordinator usual = properties.coordinator();
+        ConcordatProperties.Coordinator defaults = properties.coordinator();
         return new ClientFactory(
                 new ClustersProperties.Entry(
-                        usual.urls(),
+                        defaults.urls(),
                         service.service(),
                         null,
                         false,
-                        usual.token(),
-                        usual.tokenFile(),
-                        usual.sslBundle(),
+                        defaults.token(),
+                        defaults.tokenFile(),
+                        defaults.sslBundle(),
                         service.allowedHosts()),
                 new ClientFactory.Timing(
-                        usual.connectTimeout(),
-                        usual.requestTimeout(),
-                        usual.hedgeAfter(),
+                        defaults.connectTimeout(),
+                        defaults.requestTimeout(),
+                        defaults.hedgeAfter(),
                         !properties.awaitCompletion().isZero()),
                 sources,
                 bundles,

@@ -12,7 +12,7 @@ import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.InitiatorSettings;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
-import dev.concordat.participant.internal.initiator.UnsettledTransactionTemplate;
+import dev.concordat.participant.internal.initiator.UnconfiguredTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
@@ -45,15 +45,15 @@ class ConcordatAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     Identity concordatIdentity(
-            ConcordatProperties properties, Environment environment, ObjectProvider<EnlistmentStatus> takingPart) {
+            ConcordatProperties properties, Environment environment, ObjectProvider<EnlistmentStatus> enlistmentStatus) {
         return IdentitySettings.of(
-                properties, environment.getProperty("spring.application.name"), () -> isIdle(takingPart));
+                properties, environment.getProperty("spring.application.name"), () -> hasNoParticipatingDatabase(enlistmentStatus));
     }
 
     /** Whether all databases are embedded, as in the application's own tests. */
-    private static boolean isIdle(ObjectProvider<EnlistmentStatus> takingPart) {
-        EnlistmentStatus present = takingPart.getIfAvailable();
-        return present != null && present.isImpossible();
+    private static boolean hasNoParticipatingDatabase(ObjectProvider<EnlistmentStatus> enlistmentStatus) {
+        EnlistmentStatus status = enlistmentStatus.getIfAvailable();
+        return status != null && status.hasNoParticipatingDatabase();
     }
 
     /** Lazy, because the client is not needed if no database can participate and no coordinator is configured. */
@@ -77,16 +77,16 @@ class ConcordatAutoConfiguration {
             CoordinatorServiceProperties service,
             ConcordatProperties properties,
             Identity identity,
-            ObjectProvider<EnlistmentStatus> takingPart,
+            ObjectProvider<EnlistmentStatus> enlistmentStatus,
             ObjectProvider<PlatformTransactionManager> managers,
             IncompleteCommits incomplete,
             ObjectProvider<OwnBranches> ownBranches,
             TransactionLocks locks) {
-        if (identity.missing() != null) {
-            return new UnsettledTransactionTemplate(identity.missing());
+        if (identity.missingSetting() != null) {
+            return new UnconfiguredTransactionTemplate(identity.missingSetting());
         }
-        if (properties.coordinator().urls().isEmpty() && !service.isSet() && isIdle(takingPart)) {
-            return new UnsettledTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
+        if (properties.coordinator().urls().isEmpty() && !service.isSet() && hasNoParticipatingDatabase(enlistmentStatus)) {
+            return new UnconfiguredTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
         }
         // Creating the client validates its settings, which must not wait for the first commit.
         clusters.defaultCluster().client();

@@ -114,7 +114,7 @@ public record ConcordatProperties(
             @DefaultValue("30s") Duration maxSilence) {
 
         /** The effective mode, from {@code migrate} and {@code initializeSchema}. */
-        DatabaseInitializationMode initializesSchema() {
+        DatabaseInitializationMode effectiveInitializationMode() {
             return migrate ? initializeSchema : DatabaseInitializationMode.NEVER;
         }
     }

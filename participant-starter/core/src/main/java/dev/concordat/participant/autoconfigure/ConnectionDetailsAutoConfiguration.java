@@ -36,8 +36,8 @@ class ConnectionDetailsAutoConfiguration {
             if (!(bean instanceof ConcordatProperties properties)) {
                 return bean;
             }
-            ConcordatConnectionDetails given = details.getIfAvailable();
-            return given == null ? bean : apply(given, properties);
+            ConcordatConnectionDetails available = details.getIfAvailable();
+            return available == null ? bean : apply(available, properties);
         }
 
         private static ConcordatProperties apply(ConcordatConnectionDetails details, ConcordatProperties properties) {

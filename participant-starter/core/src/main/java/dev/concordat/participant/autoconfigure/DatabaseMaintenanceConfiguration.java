@@ -21,14 +21,14 @@ class DatabaseMaintenanceConfiguration {
 
     @Bean
     DatabaseMaintenance concordatDatabaseMaintenance(
-            DataSourceRegistry arrivals,
+            DataSourceRegistry dataSources,
             Identity identity,
             Clusters clusters,
             ConcordatProperties properties,
             FenceProperties fence) {
         Duration retention = fence.retention().orElse(null);
         return new DatabaseMaintenance(
-                arrivals,
+                dataSources,
                 new SlotCapacity(properties.participant().slotReserve()),
                 clusters,
                 retention == null

@@ -2,10 +2,10 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.delivery.OrderDelivery;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.Draining;
+import dev.concordat.participant.internal.jdbc.datasource.ConversationDrain;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LeaseTerms;
@@ -58,11 +58,11 @@ class DeliveryConfiguration {
                 () -> OwnAddress.of(
                         properties.participant().url(),
                         environment,
-                        () -> OwnAddress.hostTowards(
+                        () -> OwnAddress.localHostFor(
                                 service.isSet()
                                         ? client.getObject().urls()
                                         : properties.coordinator().urls())),
-                delivery.delivery() == DeliveryProperties.Mode.AUTO ? identity.life() : null,
+                delivery.delivery() == DeliveryProperties.Mode.AUTO ? identity.incarnation() : null,
                 properties.participant().leaseTtl());
     }
 
@@ -97,19 +97,19 @@ class DeliveryConfiguration {
             Identity identity,
             ObjectProvider<EnlistmentStatus> enlistment) {
         Duration interval = properties.recovery().interval();
-        boolean unsettled =
-                identity.missing() != null || (properties.coordinator().urls().isEmpty() && !service.isSet());
-        if (unsettled && enlistment.stream().anyMatch(EnlistmentStatus::isImpossible)) {
+        boolean unconfigured =
+                identity.missingSetting() != null || (properties.coordinator().urls().isEmpty() && !service.isSet());
+        if (unconfigured && enlistment.stream().anyMatch(EnlistmentStatus::hasNoParticipatingDatabase)) {
             return new ParticipantLifecycle(context, databases, contact, () -> {}, () -> null, () -> {}, interval);
         }
-        outliveDataSources(context.getBeanFactory());
+        destroyAfterDataSources(context.getBeanFactory());
         // Creating the client validates its settings.
         clusters.defaultCluster().client();
         ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
-        Delivery.Settings settings = new Delivery.Settings(
+        OrderDelivery.Settings settings = new OrderDelivery.Settings(
                 identity.participant(),
-                Stream.of(identity.instance(), identity.life()).distinct().toList(),
-                identity.life(),
+                Stream.of(identity.instance(), identity.incarnation()).distinct().toList(),
+                identity.incarnation(),
                 properties.participant().leaseInterval(),
                 properties.participant().drain());
         ParticipantLifecycle lifecycle = new ParticipantLifecycle(
@@ -117,12 +117,12 @@ class DeliveryConfiguration {
                 databases,
                 contact,
                 recovery::run,
-                () -> new Delivery(
+                () -> new OrderDelivery(
                         settings,
                         clusters,
                         cluster -> new Lease(
                                 cluster.client(),
-                                contact.of(cluster.owner(true)),
+                                contact.of(cluster.asOwner(true)),
                                 cluster.id(),
                                 settings.participant(),
                                 settings.names(),
@@ -130,16 +130,16 @@ class DeliveryConfiguration {
                         resource,
                         phaseTwo,
                         registry),
-                terms::applicationStarted,
+                terms::onApplicationStarted,
                 interval);
-        recovery.listen(
-                cluster -> lifecycle.ifRunning(delivery -> delivery.orderIsLate(cluster)),
-                cluster -> lifecycle.ifRunning(delivery -> delivery.callbackMissed(cluster)));
+        recovery.setListeners(
+                cluster -> lifecycle.ifRunning(orderDelivery -> orderDelivery.onOrderOverdue(cluster)),
+                cluster -> lifecycle.ifRunning(orderDelivery -> orderDelivery.onCallbackMissed(cluster)));
         return lifecycle;
     }
 
     /** Spring destroys a bean's dependents first, so phase two is still there for the destroy methods of the application's beans. */
-    private static void outliveDataSources(ConfigurableListableBeanFactory beans) {
+    private static void destroyAfterDataSources(ConfigurableListableBeanFactory beans) {
         for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
             beans.registerDependentBean(LIFECYCLE, dataSource);
         }
@@ -153,10 +153,10 @@ class DeliveryConfiguration {
     @ConditionalOnMissingBean(name = "concordatDatabaseConflictCheck")
     ApplicationListener<ContextRefreshedEvent> concordatDatabaseConflictCheck(
             ParticipantLifecycle lifecycle, ConcordatProperties properties) {
-        return refreshed -> lifecycle.ifRunning(delivery -> {
+        return refreshed -> lifecycle.ifRunning(orderDelivery -> {
             try {
                 String conflict =
-                        delivery.lastingConflict(properties.participant().leaseTtl());
+                        orderDelivery.awaitPersistentConflict(properties.participant().leaseTtl());
                 if (conflict != null) {
                     throw new InvalidSettingException(
                             "The coordinators rejected this instance: " + conflict,
@@ -169,23 +169,23 @@ class DeliveryConfiguration {
     }
 
     @Bean
-    @Conditional(OnDataSource.class)
-    Draining concordatDraining(
-            DataSourceRegistry arrivals, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
-        return new Draining(
-                arrivals, properties.participant().drain(), () -> lifecycle.ifRunning(Delivery::beforeWebServerStops));
+    @Conditional(OnDataSourceCondition.class)
+    ConversationDrain concordatDraining(
+            DataSourceRegistry dataSources, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
+        return new ConversationDrain(
+                dataSources, properties.participant().drain(), () -> lifecycle.ifRunning(OrderDelivery::beforeWebServerStops));
     }
 
     @Bean
     @ConditionalOnMissingBean
     OwnBranches concordatOwnBranches(ParticipantLifecycle lifecycle) {
-        return own -> {
-            Delivery delivery = lifecycle.delivery();
-            if (delivery == null) {
+        return ownBranches -> {
+            OrderDelivery orderDelivery = lifecycle.delivery();
+            if (orderDelivery == null) {
                 return null;
             }
-            delivery.beforeCommit(own);
-            return within -> delivery.commitOwn(own, within);
+            orderDelivery.beforeCommit(ownBranches);
+            return timeout -> orderDelivery.commitOwn(ownBranches, timeout);
         };
     }
 }

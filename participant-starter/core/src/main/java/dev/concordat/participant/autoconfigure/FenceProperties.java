@@ -21,7 +21,7 @@ record FenceProperties(@DefaultValue("7d") String fenceRetention) {
     /** YAML reads an unquoted {@code off} as {@code false}. */
     private static final Set<String> OFF = Set.of("off", "false", "never", "0", "-1");
 
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Duration MAX_RETENTION = Duration.ofDays(36_500);
 
     /**
      * The retention; empty if purging is switched off.
@@ -42,15 +42,15 @@ record FenceProperties(@DefaultValue("7d") String fenceRetention) {
         } catch (IllegalArgumentException e) {
             throw invalid("it is not a duration");
         }
-        if (retention.isNegative() || retention.compareTo(LONGEST) > 0) {
+        if (retention.isNegative() || retention.compareTo(MAX_RETENTION) > 0) {
             throw invalid("it is negative or longer than 100 years");
         }
         return retention.isZero() ? Optional.empty() : Optional.of(retention);
     }
 
-    private InvalidSettingException invalid(String why) {
+    private InvalidSettingException invalid(String reason) {
         return new InvalidSettingException(
-                "concordat.participant.fence-retention is '" + fenceRetention + "': " + why + ".",
+                "concordat.participant.fence-retention is '" + fenceRetention + "': " + reason + ".",
                 "Set it to a duration such as 7d or 12h, or to off to keep all rows.");
     }
 }

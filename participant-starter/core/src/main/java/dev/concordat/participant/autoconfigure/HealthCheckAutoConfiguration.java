@@ -19,7 +19,7 @@ class HealthCheckAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ParticipantHealth concordatParticipantHealth(
-            DataSourceRegistry arrivals, ParticipantLifecycle lifecycle, ClusterRecovery recovery) {
-        return new ParticipantHealth(arrivals, lifecycle::delivery, recovery::describeClusters);
+            DataSourceRegistry dataSources, ParticipantLifecycle lifecycle, ClusterRecovery recovery) {
+        return new ParticipantHealth(dataSources, lifecycle::delivery, recovery::describeClusters);
     }
 }

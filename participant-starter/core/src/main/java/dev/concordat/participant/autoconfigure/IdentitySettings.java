@@ -4,7 +4,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Derives the {@link Identity} from the settings, and validates them. */
 final class IdentitySettings {
 
-    private static final int LIFE = 8;
-    private static final ParticipantName NOBODY = new ParticipantName("nobody");
+    private static final int INCARNATION_SUFFIX_LENGTH = 8;
+    private static final ParticipantName PLACEHOLDER_NAME = new ParticipantName("nobody");
 
     private IdentitySettings() {}
 
@@ -23,28 +23,28 @@ final class IdentitySettings {
     }
 
     /**
-     * Creates the identity. There is no default participant name, because names are stored durably. {@code idle}
+     * Creates the identity. There is no default participant name, because names are stored durably. {@code nameOptional}
      * returns true if no name is needed because no database can participate.
      */
-    static Identity of(ConcordatProperties properties, @Nullable String applicationName, BooleanSupplier idle) {
-        String given = properties.participant().instance();
+    static Identity of(ConcordatProperties properties, @Nullable String applicationName, BooleanSupplier nameOptional) {
+        String configuredInstance = properties.participant().instance();
         String random = UUID.randomUUID().toString();
-        String instance = given == null ? random : given;
-        String life = given == null ? random : given + "." + random.substring(0, LIFE);
+        String instance = configuredInstance == null ? random : configuredInstance;
+        String incarnation = configuredInstance == null ? random : configuredInstance + "." + random.substring(0, INCARNATION_SUFFIX_LENGTH);
         try {
-            return new Identity(owner(properties, applicationName), instance, life, null);
+            return new Identity(owner(properties, applicationName), instance, incarnation, null);
         } catch (InvalidSettingException e) {
-            if (!idle.getAsBoolean()) {
+            if (!nameOptional.getAsBoolean()) {
                 throw e;
             }
             return new Identity(
-                    new Gid.Owner(properties.clusterId(), NOBODY), instance, life, e.getMessage() + " " + e.remedy());
+                    new Gid.Owner(properties.clusterId(), PLACEHOLDER_NAME), instance, incarnation, e.getMessage() + " " + e.remedy());
         }
     }
 
     private static Gid.Owner owner(ConcordatProperties properties, @Nullable String applicationName) {
-        String set = properties.participant().name();
-        String name = set == null && applicationName != null ? derivedName(applicationName) : set;
+        String configuredName = properties.participant().name();
+        String name = configuredName == null && applicationName != null ? derivedName(applicationName) : configuredName;
         if (name == null || name.isBlank()) {
             throw new InvalidSettingException(
                     "This service has no participant name, which global transactions require.",
@@ -65,7 +65,7 @@ final class IdentitySettings {
      * must never change. Other characters are left to be rejected: dropping them could give two services one name.
      */
     private static String derivedName(String applicationName) {
-        return TypedText.trim(applicationName).toLowerCase(Locale.ROOT).replaceAll("[_. ]", "-");
+        return UserInput.trim(applicationName).toLowerCase(Locale.ROOT).replaceAll("[_. ]", "-");
     }
 
     private static ParticipantName participant(String name) {

@@ -8,7 +8,7 @@ import dev.concordat.participant.internal.initiator.AnnotationPlacement;
 import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.jdbc.SharedJpaConnections;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
-import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import javax.sql.DataSource;
@@ -48,15 +48,15 @@ class LocalTransactionsAutoConfiguration {
             @Override
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 if (bean instanceof ConfigurableTransactionManager manager) {
-                    boolean queues = !(bean instanceof DataSourceTransactionManager);
-                    if (queues) {
+                    boolean defersStatements = !(bean instanceof DataSourceTransactionManager);
+                    if (defersStatements) {
                         manager.addListener(new SharedJpaConnections(independent));
                     }
-                    manager.addListener(new LocalTransactions(() -> takesPart(bean), queues, independent));
-                    if (queues
+                    manager.addListener(new LocalTransactions(() -> participates(bean), defersStatements, independent));
+                    if (defersStatements
                             && PersistenceContexts.HIBERNATE
-                            && bean instanceof ResourceTransactionManager ofResource) {
-                        manager.addListener(new IndependentSessionListener(ofResource));
+                            && bean instanceof ResourceTransactionManager resourceManager) {
+                        manager.addListener(new IndependentSessionListener(resourceManager));
                     }
                 }
                 return bean;
@@ -68,15 +68,15 @@ class LocalTransactionsAutoConfiguration {
      * A manager that does not expose its DataSource is assumed to participate, unless it manages another kind of
      * resource, such as a message broker or a document store.
      */
-    private static boolean takesPart(Object manager) {
-        List<DataSource> known = HeldDataSources.of(manager);
-        return known.isEmpty() ? !isOfAnotherKind(manager) : known.stream().anyMatch(DataSourceChain::enlists);
+    private static boolean participates(Object manager) {
+        List<DataSource> dataSources = DataSourceFinder.of(manager);
+        return dataSources.isEmpty() ? !managesNonJdbcResource(manager) : dataSources.stream().anyMatch(DataSourceChain::enlists);
     }
 
-    private static boolean isOfAnotherKind(Object manager) {
-        return manager instanceof ResourceTransactionManager ofResource
-                && !(ofResource.getResourceFactory() instanceof DataSource)
-                && !(JPA_IS_PRESENT && ofResource.getResourceFactory() instanceof EntityManagerFactory);
+    private static boolean managesNonJdbcResource(Object manager) {
+        return manager instanceof ResourceTransactionManager resourceManager
+                && !(resourceManager.getResourceFactory() instanceof DataSource)
+                && !(JPA_IS_PRESENT && resourceManager.getResourceFactory() instanceof EntityManagerFactory);
     }
 
     @Bean

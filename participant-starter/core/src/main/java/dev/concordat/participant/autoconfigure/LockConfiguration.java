@@ -37,7 +37,7 @@ class LockConfiguration {
     @ConditionalOnMissingBean
     TransactionLocks concordatTransactionLocks(
             ObjectProvider<CoordinatorClient> coordinators, Identity identity, LockProperties properties) {
-        return identity.missing() != null
+        return identity.missingSetting() != null
                 ? TransactionLocks.UNAVAILABLE
                 : new CoordinatorTransactionLocks(client(coordinators), identity.participant(), properties.maxWait());
     }

@@ -10,10 +10,10 @@ import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.OutsideWrites;
-import dev.concordat.participant.internal.jdbc.SlotGate;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.DatabaseStart;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseInitializer;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
@@ -39,35 +39,35 @@ import org.springframework.core.env.Environment;
         after = ConcordatAutoConfiguration.class,
         afterName = {NoDatabaseAutoConfiguration.BOOT_4_DATA_SOURCE, NoDatabaseAutoConfiguration.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
-@Conditional(OnDataSource.class)
+@Conditional(OnDataSourceCondition.class)
 @EnableConfigurationProperties(CallbackProperties.class)
 @Import({ParticipantStartConfiguration.class, ResourceConfiguration.class})
 class ParticipantAutoConfiguration {
 
     /** The default thread pool size of Tomcat and Jetty. */
-    private static final int USUAL_THREADS = 200;
+    private static final int DEFAULT_SERVER_THREADS = 200;
 
     @Bean
     static EnlistingPostProcessor concordatEnlistingPostProcessor(
             BeanFactory beans,
             Environment environment,
-            ObjectProvider<DataSourceRegistry> arrivals,
+            ObjectProvider<DataSourceRegistry> dataSources,
             ObjectProvider<BranchSettings> settings,
             ObjectProvider<Databases> databases,
             ObjectProvider<DeferredCallbacks> callbacks,
-            ObjectProvider<OutsideWrites> outside,
-            EnlistmentStatus takingPart) {
+            ObjectProvider<OutsideWrites> outsideWrites,
+            EnlistmentStatus enlistmentStatus) {
         return new EnlistingPostProcessor(
                 beans,
                 Exclusions.of(environment),
-                arrivals::getObject,
+                dataSources::getObject,
                 new BranchEnlistment(
                         settings::getObject,
                         databases::getObject,
                         callbacks::getObject,
-                        outside::getObject,
+                        outsideWrites::getObject,
                         IndependentPackagesProperties.read(environment)),
-                takingPart);
+                enlistmentStatus);
     }
 
     @Bean
@@ -106,9 +106,9 @@ class ParticipantAutoConfiguration {
     /** One gate for all databases, because the databases of a server share its slots. */
     @Bean
     @ConditionalOnMissingBean
-    SlotGate concordatSlotGate(ConcordatProperties properties, Environment environment) {
-        int threads = environment.getProperty("server.tomcat.threads.max", Integer.class, USUAL_THREADS);
-        return new SlotGate(new SlotGate.Bounds(
+    SlotAllocator concordatSlotGate(ConcordatProperties properties, Environment environment) {
+        int threads = environment.getProperty("server.tomcat.threads.max", Integer.class, DEFAULT_SERVER_THREADS);
+        return new SlotAllocator(new SlotAllocator.Limits(
                 properties.participant().slotReserve(),
                 properties.participant().slotWait(),
                 properties.recovery().timeoutWhenShort(),
@@ -118,13 +118,13 @@ class ParticipantAutoConfiguration {
     @Bean
     DataSourceRegistry concordatDataSourceArrivals(
             ObjectProvider<Databases> databases,
-            DatabaseStart start,
+            DatabaseInitializer start,
             Identity identity,
             DeferredCallbacks callbacks,
-            SlotGate slots,
+            SlotAllocator slots,
             ConcordatProperties properties,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
-        DataSourceRegistry arrivals = new DataSourceRegistry(
+        DataSourceRegistry dataSources = new DataSourceRegistry(
                 databases.getIfAvailable(() -> new Databases(new ConnectionMetadataCache())),
                 (phaseTwo, connections) -> new JdbcResource(
                         phaseTwo,
@@ -135,28 +135,28 @@ class ParticipantAutoConfiguration {
                                 properties.phaseTwo().lockTimeout()),
                         callbacks,
                         new HeldTransactions(
-                                identity.life(), mostHeld(properties.participant(), connections), callbacks),
+                                identity.incarnation(), maxHeld(properties.participant(), connections), callbacks),
                         slots),
-                (database, giveUp) -> start.begin(database, identity.owner(), giveUp),
+                (database, cancelWork) -> start.begin(database, identity.owner(), cancelWork),
                 start::completeSchema,
                 new DataSourceRegistry.Settings(
                         properties.phaseTwo().poolSize(),
                         properties.phaseTwo().patience().dividedBy(2),
                         slots,
                         properties.participant().maxSilence()));
-        arrivals.contact().registerBy(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
-        return arrivals;
+        dataSources.contact().setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
+        return dataSources;
     }
 
     /** Always leaves one connection for new calls, so a pool of one connection holds no transaction open. */
-    private static int mostHeld(ConcordatProperties.Participant participant, int connections) {
-        Integer most = participant.maxHeld();
-        return Math.min(connections - 1, most == null ? Math.max(1, connections / 2) : most);
+    private static int maxHeld(ConcordatProperties.Participant participant, int connections) {
+        Integer configured = participant.maxHeld();
+        return Math.min(connections - 1, configured == null ? Math.max(1, connections / 2) : configured);
     }
 
     @Bean
-    DataSourceExamination concordatDataSourceExamination(
-            ConfigurableListableBeanFactory beans, Environment environment, DataSourceRegistry arrivals) {
-        return new DataSourceExamination(beans, Exclusions.of(environment), arrivals);
+    DataSourceVerifier concordatDataSourceExamination(
+            ConfigurableListableBeanFactory beans, Environment environment, DataSourceRegistry dataSources) {
+        return new DataSourceVerifier(beans, Exclusions.of(environment), dataSources);
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.Member;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
 import dev.concordat.participant.internal.jdbc.datasource.PreparedMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -21,8 +21,8 @@ class ParticipantMetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "concordatPreparedMeters")
-    MeterBinder concordatPreparedMeters(DataSourceRegistry arrivals) {
+    MeterBinder concordatPreparedMeters(DataSourceRegistry dataSources) {
         return new PreparedMeters(
-                () -> arrivals.members().stream().map(Member::doctor).toList());
+                () -> dataSources.entries().stream().map(DatabaseEntry::checker).toList());
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.jdbc.datasource.DatabaseStart;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseInitializer;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.RefreshExclusion;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -31,9 +31,9 @@ class ParticipantStartConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static DatabaseStart concordatDatabaseStart(
+    static DatabaseInitializer concordatDatabaseStart(
             ObjectProvider<ConcordatProperties> properties, ObjectProvider<Clusters> clusters) {
-        return new DatabaseStart(() -> settings(properties.getObject()), () -> {
+        return new DatabaseInitializer(() -> settings(properties.getObject()), () -> {
             Clusters all = clusters.getObject();
             // Creates the client here: a bean cannot be created on another thread while the context starts.
             all.defaultCluster().client();
@@ -47,9 +47,9 @@ class ParticipantStartConfiguration {
         return new RefreshExclusion(environment);
     }
 
-    private static DatabaseStart.Settings settings(ConcordatProperties properties) {
-        return new DatabaseStart.Settings(
-                properties.participant().initializesSchema() == DatabaseInitializationMode.ALWAYS,
+    private static DatabaseInitializer.Settings settings(ConcordatProperties properties) {
+        return new DatabaseInitializer.Settings(
+                properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS,
                 properties.recovery().grace(),
                 properties.recovery().startWait(),
                 properties.recovery().interval(),

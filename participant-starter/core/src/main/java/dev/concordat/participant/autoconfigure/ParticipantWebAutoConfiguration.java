@@ -4,7 +4,7 @@ import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.HeldElsewhere;
+import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.resource.PhaseTwo;
@@ -53,29 +53,29 @@ class ParticipantWebAutoConfiguration {
     FilterRegistrationBean<? extends Filter> concordatBranchContextFilter(
             Identity identity,
             ConcordatProperties properties,
-            ObjectProvider<DataSourceRegistry> arrivals,
+            ObjectProvider<DataSourceRegistry> dataSources,
             Clusters clusters,
             ObjectProvider<PhaseTwo> phaseTwo,
             TransactionLocks locks) {
-        if (identity.missing() != null) {
+        if (identity.missingSetting() != null) {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
         // Cached, because a bean lookup per request costs as much as the rest of the filter.
-        Supplier<@Nullable DataSourceRegistry> known = SingletonSupplier.ofNullable(arrivals::getIfAvailable);
+        Supplier<@Nullable DataSourceRegistry> cachedRegistry = SingletonSupplier.ofNullable(dataSources::getIfAvailable);
         BranchContextFilter filter = new BranchContextFilter(
                 identity.participant(),
                 clusters,
                 scope -> {
-                    DataSourceRegistry present = known.get();
-                    return present == null ? null : present.admission().refusal(scope);
+                    DataSourceRegistry bean = cachedRegistry.get();
+                    return bean == null ? null : bean.admission().refusal(scope);
                 },
                 branches -> {
-                    PhaseTwo present = phaseTwo.getIfAvailable();
-                    return present == null ? Set.of() : present.withdraw(branches);
+                    PhaseTwo bean = phaseTwo.getIfAvailable();
+                    return bean == null ? Set.of() : bean.withdraw(branches);
                 },
-                identity.life(),
-                new HeldElsewhere(
-                        identity.participant(), properties.participant().prepare(), known, () -> clusters.any()
+                identity.incarnation(),
+                new JdbcHolderLocator(
+                        identity.participant(), properties.participant().prepare(), cachedRegistry, () -> clusters.anyAvailable()
                                 .client()));
         return registration(filter.withLocks(locks), FILTER_ORDER);
     }
@@ -105,10 +105,10 @@ class ParticipantWebAutoConfiguration {
     @ConditionalOnMissingBean(name = "concordatCallbackStatusFilter")
     FilterRegistrationBean<CallbackStatusFilter> concordatCallbackStatusFilter(
             ObjectProvider<ParticipantLifecycle> lifecycle) {
-        SingletonSupplier<ParticipantLifecycle> known = SingletonSupplier.of(lifecycle::getObject);
+        SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
         FilterRegistrationBean<CallbackStatusFilter> registration =
-                new FilterRegistrationBean<>(new CallbackStatusFilter(CallbackProbe.AGENT, status -> known.obtain()
-                        .ifRunning(delivery -> delivery.callbackReceived(status))));
+                new FilterRegistrationBean<>(new CallbackStatusFilter(CallbackProbe.USER_AGENT, status -> cachedLifecycle.obtain()
+                        .ifRunning(delivery -> delivery.onCallbackReceived(status))));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
         registration.setUrlPatterns(CallbackServlet.PATHS);
         return registration;
@@ -126,17 +126,17 @@ class ParticipantWebAutoConfiguration {
         ConcordatProperties.Participant participant = properties.participant();
         boolean unconfigured =
                 participant.token() == null && participant.tokenFile() == null && participant.url() == null;
-        SingletonSupplier<ParticipantLifecycle> known = SingletonSupplier.of(lifecycle::getObject);
+        SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
         Callbacks callbacks = new Callbacks(
                 clusters,
-                TokenFile.taken(
+                TokenFile.acceptedTokens(
                         properties.participant().token(),
                         properties.participant().tokenFile()),
                 phaseTwo,
-                identity.life());
+                identity.incarnation());
         return new ServletRegistrationBean<>(
                 new CallbackServlet(
-                        callbacks, () -> unconfigured && !known.obtain().receivesCallbacks()),
+                        callbacks, () -> unconfigured && !cachedLifecycle.obtain().receivesCallbacks()),
                 CallbackServlet.PATHS.toArray(String[]::new));
     }
 }

@@ -41,13 +41,13 @@ class ParticipationAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     OutsideWrites concordatOutsideWrites(WritesOutsideProperties properties, BeanFactory beans) {
-        List<String> own = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
-        return new OutsideWrites(properties.writesOutside(), new CallSites(own), System::nanoTime);
+        List<String> applicationPackages = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+        return new OutsideWrites(properties.writesOutside(), new CallSites(applicationPackages), System::nanoTime);
     }
 
     @Bean
     ApplicationListener<ApplicationReadyEvent> concordatOutsideWritesBegin(OutsideWrites writes) {
-        return ready -> writes.applicationIsReady();
+        return ready -> writes.onApplicationReady();
     }
 
     @Bean
@@ -83,27 +83,27 @@ class ParticipationAutoConfiguration {
         Participation.Source concordatRestClientParticipation(ConfigurableListableBeanFactory beans) {
             return () -> {
                 List<Participation> found = new ArrayList<>();
-                found.addAll(all(beans, RestClient.class, ClientConfiguration::interceptors));
-                found.addAll(all(beans, RestTemplate.class, RestTemplate::getInterceptors));
+                found.addAll(describeBeans(beans, RestClient.class, ClientConfiguration::interceptors));
+                found.addAll(describeBeans(beans, RestTemplate.class, RestTemplate::getInterceptors));
                 return found;
             };
         }
 
         /** Reports only beans that already exist, because the report must not create any. */
-        private static <C> List<Participation> all(
+        private static <C> List<Participation> describeBeans(
                 ConfigurableListableBeanFactory beans,
                 Class<C> type,
                 Function<C, List<ClientHttpRequestInterceptor>> interceptors) {
             List<Participation> found = new ArrayList<>();
             for (String name : beans.getBeanNamesForType(type, false, false)) {
                 if (type.isInstance(beans.getSingleton(name))) {
-                    boolean joins = interceptors.apply(beans.getBean(name, type)).stream()
+                    boolean propagates = interceptors.apply(beans.getBean(name, type)).stream()
                             .anyMatch(BranchPropagationInterceptor.class::isInstance);
                     found.add(new Participation(
                             type.getSimpleName(),
                             name,
-                            joins ? Participation.Status.TAKES_PART : Participation.Status.UNKNOWN,
-                            joins
+                            propagates ? Participation.Status.PARTICIPATING : Participation.Status.UNKNOWN,
+                            propagates
                                     ? "to the hosts of concordat.propagation.hosts"
                                     : "not built with Spring Boot's builder; add BranchPropagationInterceptor"));
                 }

@@ -43,12 +43,12 @@ class ResourceConfiguration {
     ResourceRegistry concordatResourceRegistry(
             ListableBeanFactory beans,
             ObjectProvider<Databases> jdbc,
-            ObjectProvider<BranchResource> own,
+            ObjectProvider<BranchResource> customResources,
             ObjectProvider<Clusters> clusters,
             ResourceProperties properties) {
         DefaultResource databases = Optional.ofNullable(jdbc.getIfAvailable())
                 .map(Databases::resource)
-                .or(() -> own.stream()
+                .or(() -> customResources.stream()
                         .filter(bean -> !(bean instanceof BranchResourceView))
                         .findFirst()
                         .map(BranchResourceAdapter::new))
@@ -111,7 +111,7 @@ class ResourceConfiguration {
         }
         CoordinatorContact contact =
                 new CoordinatorContact(properties.participant().maxSilence());
-        contact.registerBy(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
+        contact.setRenewal(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         return contact;
     }
 

@@ -4,7 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lock.LockGuards;
@@ -60,7 +60,7 @@ class TccConfiguration {
             @Override
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 if (bean instanceof DataSourceRegistry dataSources) {
-                    dataSources.preparingIsOptionalIf(methods::exist);
+                    dataSources.setPrepareOptional(methods::hasAny);
                 }
                 return bean;
             }
@@ -72,20 +72,20 @@ class TccConfiguration {
         return new TccRuntime(context, methods, () -> participation(context));
     }
 
-    private static TccRuntime.@Nullable Participation participation(ApplicationContext context) {
-        if (context.getBeanProvider(DataSourceExamination.class).getIfAvailable() == null) {
+    private static TccRuntime.@Nullable ParticipantComponents participation(ApplicationContext context) {
+        if (context.getBeanProvider(DataSourceVerifier.class).getIfAvailable() == null) {
             return null;
         }
-        boolean creates =
-                context.getBean(ConcordatProperties.class).participant().initializesSchema()
+        boolean createSchema =
+                context.getBean(ConcordatProperties.class).participant().effectiveInitializationMode()
                         == DatabaseInitializationMode.ALWAYS;
-        return new TccRuntime.Participation(
+        return new TccRuntime.ParticipantComponents(
                 context.getBean(Enlister.class),
                 context.getBean(ResourceRegistry.class),
                 new TccSchema(
                         context.getBean(Identity.class).owner(),
-                        creates,
-                        context.getBean(DataSourceExamination.class)::afterSingletonsInstantiated),
+                        createSchema,
+                        context.getBean(DataSourceVerifier.class)::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
                 guards(context),
                 new ResolvedBranches(

@@ -46,7 +46,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     /** Adds the filter above the load balancer, or else innermost, unless the builder has it already. */
     public void customize(WebClient.Builder builder) {
-        if (isIn(builder)) {
+        if (isInstalled(builder)) {
             return;
         }
         builder.defaultRequest(
@@ -57,14 +57,14 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     /** Returns a client that has the filter: the given one if it has it already. */
     public WebClient instrument(WebClient client) {
         WebClient.Builder builder = client.mutate();
-        if (isIn(builder)) {
+        if (isInstalled(builder)) {
             return client;
         }
         customize(builder);
         return builder.build();
     }
 
-    private static boolean isIn(WebClient.Builder builder) {
+    private static boolean isInstalled(WebClient.Builder builder) {
         List<ExchangeFilterFunction> chain = new ArrayList<>();
         builder.filters(chain::addAll);
         return chain.stream().anyMatch(BranchPropagationFilter.class::isInstance);
@@ -72,7 +72,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-        return Mono.deferContextual(context -> hop(scope(request, context), request, next, 0));
+        return Mono.deferContextual(context -> exchange(scope(request, context), request, next, 0));
     }
 
     private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
@@ -84,7 +84,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                         () -> request.attribute(ASSEMBLED_IN).orElse(null) instanceof BranchScope scope ? scope : null);
     }
 
-    private Mono<ClientResponse> hop(
+    private Mono<ClientResponse> exchange(
             @Nullable BranchScope scope, ClientRequest request, ExchangeFunction next, int hops) {
         Optional<OutgoingCall> opened;
         try {
@@ -102,29 +102,29 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                     headers.set(call.headerName(), call.header());
                 })
                 .build();
-        NonRedirectingConnector.Answering answering = new NonRedirectingConnector.Answering();
+        NonRedirectingConnector.CallMarker redirectState = new NonRedirectingConnector.CallMarker();
         return next.exchange(sent)
                 .contextWrite(context ->
-                        call.isEnlisted() ? context.put(NonRedirectingConnector.Answering.class, answering) : context)
-                .flatMap(response -> answered(call, response))
-                .doOnError(thrown -> call.lost(thrown.getClass().getSimpleName()))
-                .doOnCancel(() -> call.lost("the call was canceled"))
+                        call.isEnlisted() ? context.put(NonRedirectingConnector.CallMarker.class, redirectState) : context)
+                .flatMap(response -> recordResponse(call, response))
+                .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
+                .doOnCancel(() -> call.onNoResponse("the call was canceled"))
                 .flatMap(response -> {
-                    Optional<Redirect> redirect = answering.isRedirectOurs() && hops < Redirect.MAX_HOPS
+                    Optional<Redirect> redirect = redirectState.isRedirectLeftToFilter() && hops < Redirect.MAX_HOPS
                             ? redirect(request, response)
                             : Optional.empty();
                     return redirect.isEmpty()
                             ? Mono.just(response)
                             : response.releaseBody()
                                     .then(Mono.defer(
-                                            () -> hop(scope, follow(request, redirect.get()), next, hops + 1)));
+                                            () -> exchange(scope, follow(request, redirect.get()), next, hops + 1)));
                 });
     }
 
-    private static Mono<ClientResponse> answered(OutgoingCall call, ClientResponse response) {
+    private static Mono<ClientResponse> recordResponse(OutgoingCall call, ClientResponse response) {
         try {
             HttpHeaders headers = response.headers().asHttpHeaders();
-            call.received(response.statusCode().value(), name -> PortableHeaders.get(headers, name));
+            call.onResponse(response.statusCode().value(), name -> PortableHeaders.get(headers, name));
             return Mono.just(response);
         } catch (RuntimeException e) {
             return response.releaseBody().then(Mono.error(e));
@@ -139,12 +139,12 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                 response.headers().asHttpHeaders().getFirst(HttpHeaders.LOCATION));
     }
 
-    private static ClientRequest follow(ClientRequest former, Redirect redirect) {
-        ClientRequest.Builder next = ClientRequest.from(former)
-                .url(redirect.address())
+    private static ClientRequest follow(ClientRequest previous, Redirect redirect) {
+        ClientRequest.Builder next = ClientRequest.from(previous)
+                .url(redirect.uri())
                 .method(HttpMethod.valueOf(redirect.method()))
                 .headers(headers -> PortableHeaders.removeIf(
-                        headers, name -> !redirect.carries(name) || OutgoingCall.isRequestHeader(name)));
+                        headers, name -> !redirect.forwardsHeader(name) || OutgoingCall.isRequestHeader(name)));
         return (redirect.keepsBody() ? next : next.body(BodyInserters.empty())).build();
     }
 }

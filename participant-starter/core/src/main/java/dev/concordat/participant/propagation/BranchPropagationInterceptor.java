@@ -64,7 +64,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                 return response;
             }
             response.close();
-            hop = new Hop(hop, redirect.get());
+            hop = new RedirectedRequest(hop, redirect.get());
             content = redirect.get().keepsBody() ? content : new byte[0];
         }
     }
@@ -89,41 +89,41 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         try {
             response = execution.execute(request, body);
         } catch (IOException | RuntimeException | Error e) {
-            call.lost(e.getClass().getSimpleName());
+            call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
         try {
             HttpHeaders headers = response.getHeaders();
-            call.received(response.getStatusCode().value(), name -> PortableHeaders.get(headers, name));
+            call.onResponse(response.getStatusCode().value(), name -> PortableHeaders.get(headers, name));
             return response;
         } catch (IOException | RuntimeException e) {
-            call.lost(e.getClass().getSimpleName());
+            call.onNoResponse(e.getClass().getSimpleName());
             response.close();
             throw e;
         }
     }
 
     private static Optional<Redirect> redirect(HttpRequest request, ClientHttpResponse response) throws IOException {
-        return response instanceof DeferredResponse still && still.follows()
+        return response instanceof DeferredResponse deferred && deferred.followRedirects()
                 ? Redirect.of(
                         request.getMethod().name(),
                         request.getURI(),
-                        still.getStatusCode().value(),
-                        still.getHeaders().getFirst(HttpHeaders.LOCATION))
+                        deferred.getStatusCode().value(),
+                        deferred.getHeaders().getFirst(HttpHeaders.LOCATION))
                 : Optional.empty();
     }
 
     /** The next request of a call that was redirected. */
-    private static final class Hop extends HttpRequestWrapper {
+    private static final class RedirectedRequest extends HttpRequestWrapper {
 
         private final Redirect redirect;
         private final HttpHeaders headers = new HttpHeaders();
 
-        Hop(HttpRequest former, Redirect redirect) {
-            super(former);
+        RedirectedRequest(HttpRequest previous, Redirect redirect) {
+            super(previous);
             this.redirect = redirect;
-            former.getHeaders().forEach((name, values) -> {
-                if (redirect.carries(name) && !OutgoingCall.isRequestHeader(name)) {
+            previous.getHeaders().forEach((name, values) -> {
+                if (redirect.forwardsHeader(name) && !OutgoingCall.isRequestHeader(name)) {
                     headers.addAll(name, values);
                 }
             });
@@ -131,7 +131,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
 
         @Override
         public URI getURI() {
-            return redirect.address();
+            return redirect.uri();
         }
 
         @Override

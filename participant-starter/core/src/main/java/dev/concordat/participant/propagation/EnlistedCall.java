@@ -3,7 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An outgoing call that has a branch in the global transaction, and records its result. Only the first invocation of
- * {@link #answered} or {@link #lost} counts, because a client that cancels and completes concurrently may report both.
+ * {@link #recordVotes} or {@link #onNoResponse} counts, because a client that cancels and completes concurrently may report both.
  */
 final class EnlistedCall implements OutgoingCall {
 
@@ -54,39 +54,39 @@ final class EnlistedCall implements OutgoingCall {
 
     private TransactionHeader value() {
         return new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
-                .withPrepare(scope.prepare())
+                .withPrepare(scope.prepareMode())
                 .withCompactBranches()
                 .withLocked(scope.hasLocked())
-                .withCluster(scope.cluster().parameter());
+                .withCluster(scope.cluster().headerParameter());
     }
 
     @Override
-    public void answered(int status, @Nullable List<String> values) {
+    public void recordVotes(int status, @Nullable List<String> values) {
         if (!ended.compareAndSet(false, true)) {
             return;
         }
         List<String> fields = values == null ? List.of() : values;
         if (fields.isEmpty() && !calls.acceptsStubs()) {
-            missing(status);
+            onMissingHeader(status);
             return;
         }
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
                     ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
-            BranchesHeader ofThisCluster = scope.echo().check(header, scope.branches());
+            BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             if (status < FIRST_ERROR) {
-                scope.branches().answered(branch, ofThisCluster);
+                scope.branches().recordResponse(branch, verified);
             } else {
-                scope.branches().failed(branch, ofThisCluster);
+                scope.branches().recordErrorResponse(branch, verified);
             }
             header.branches().stream()
-                    .filter(entry -> isOfTheCallee(entry.branch().value()))
+                    .filter(entry -> isCalleeBranch(entry.branch().value()))
                     .findFirst()
-                    .ifPresent(entry -> calls.remember(address, entry.participant()));
+                    .ifPresent(entry -> calls.recordParticipant(address, entry.participant()));
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
-                    Target.of(address) + " responded too late: " + e.getMessage()
+                    CallTarget.of(address) + " responded too late: " + e.getMessage()
                             + ". The branches of that call are not part of it. Wait for work on other"
                             + " threads before the method that began the transaction returns",
                     e);
@@ -94,9 +94,9 @@ final class EnlistedCall implements OutgoingCall {
             scope.branches()
                     .setRollbackOnly(
                             "malformed-answer",
-                            Target.of(address) + " responded with a " + BranchesHeader.NAME
+                            CallTarget.of(address) + " responded with a " + BranchesHeader.NAME
                                     + " header that is not usable: " + e.getMessage());
-            lose(String.valueOf(e.getMessage()));
+            markLost(String.valueOf(e.getMessage()));
         }
     }
 
@@ -104,54 +104,54 @@ final class EnlistedCall implements OutgoingCall {
      * Returns whether this is the callee's own branch, or its branch in one of its databases. The suffix of a database
      * branch starts with a letter, while those of the callee's outgoing calls are numbers.
      */
-    private boolean isOfTheCallee(String name) {
-        String given = branch.value();
-        return name.equals(given)
-                || (name.length() > given.length() + 1
-                        && name.startsWith(given + ".")
-                        && Character.isLetter(name.charAt(given.length() + 1)));
+    private boolean isCalleeBranch(String name) {
+        String callBranch = branch.value();
+        return name.equals(callBranch)
+                || (name.length() > callBranch.length() + 1
+                        && name.startsWith(callBranch + ".")
+                        && Character.isLetter(name.charAt(callBranch.length() + 1)));
     }
 
     /**
      * Handles a response without the branch list. The callee's work is unknown, so a successful response cannot be part
      * of this transaction.
      */
-    private void missing(int status) {
-        String answer = Target.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
+    private void onMissingHeader(int status) {
+        String detail = CallTarget.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
         if (status >= FIRST_SUCCESS && status < FIRST_REDIRECT) {
             scope.branches()
                     .setRollbackOnly(
                             "no-participant",
-                            answer + ", so it does not participate in global transactions. Add the starter there. If it"
+                            detail + ", so it does not participate in global transactions. Add the starter there. If it"
                                     + " is a participant, it must send the header even without branches (empty, or with"
                                     + " a read-only item), and proxies must forward it. Adding the host to"
                                     + " concordat.propagation.excluded-hosts gives up atomicity: its writes stay when the"
                                     + " transaction aborts");
         } else if (status == BAD_GATEWAY) {
-            answer +=
+            detail +=
                     ". If the proxy logs 'upstream sent too big header', the branch list exceeded its limit on the size"
                             + " of response headers, 4 KiB by default in nginx: set proxy_buffer_size 16k and proxy_buffers 8 16k,"
                             + " or combine writes in fewer local transactions";
-            scope.hint(answer);
+            scope.setHint(detail);
         }
-        lose(answer);
+        markLost(detail);
     }
 
     @Override
-    public BranchRefusedException aborted(AbortHeader abort) {
-        scope.branches().setFatal(new AbortCause(abort.reason(), abort.cause()));
+    public BranchRefusedException onAbort(AbortHeader abort) {
+        scope.branches().setGlobalRollbackOnly(new AbortCause(abort.reason(), abort.cause()));
         return new BranchRefusedException(
-                scope.transaction(), "the call to " + Target.of(address) + " failed: " + abort.cause(), null);
+                scope.transaction(), "the call to " + CallTarget.of(address) + " failed: " + abort.cause(), null);
     }
 
     @Override
-    public void lost(String problem) {
+    public void onNoResponse(String problem) {
         if (ended.compareAndSet(false, true)) {
-            lose("no response from " + Target.of(address) + ": " + problem);
+            markLost("no response from " + CallTarget.of(address) + ": " + problem);
         }
     }
 
-    private void lose(String detail) {
-        scope.branches().lost(branch, calls.seenAt(address), detail);
+    private void markLost(String detail) {
+        scope.branches().recordLostCall(branch, calls.participantAt(address), detail);
     }
 }

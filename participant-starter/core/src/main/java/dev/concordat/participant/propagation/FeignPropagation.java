@@ -1,7 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.http.Redirect;
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.TransactionHeader;
 import feign.Capability;
 import feign.Client;
@@ -39,7 +39,7 @@ public final class FeignPropagation implements Capability {
     private Response execute(Client client, Request first, Request.Options options) throws IOException {
         Request request = first;
         for (int hops = 0; ; hops++) {
-            URI address = Target.parse(request.url());
+            URI address = CallTarget.parse(request.url());
             Optional<OutgoingCall> opened = calls.open(address, first(request.headers(), TransactionHeader.NAME));
             if (opened.isEmpty()) {
                 return client.execute(request, options);
@@ -65,18 +65,18 @@ public final class FeignPropagation implements Capability {
             throws IOException {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
         headers.keySet().removeIf(OutgoingCall::isRequestHeader);
-        headers.put(call.headerName(), List.of(obeys(client) ? call.headerReportingRedirects() : call.header()));
+        headers.put(call.headerName(), List.of(honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header()));
         Response response;
         try {
             response = client.execute(
                     copy(request, request.httpMethod(), request.url(), headers, true),
-                    call.isEnlisted() ? still(options) : options);
+                    call.isEnlisted() ? withoutRedirects(options) : options);
         } catch (IOException | RuntimeException | Error e) {
-            call.lost(e.getClass().getSimpleName());
+            call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
         try {
-            call.received(response.status(), name -> values(response.headers(), name));
+            call.onResponse(response.status(), name -> values(response.headers(), name));
             return response.toBuilder().request(request).build();
         } catch (RuntimeException e) {
             response.close();
@@ -88,7 +88,7 @@ public final class FeignPropagation implements Capability {
      * Returns whether the client is known to honor disabled redirects. For any other client, the participant must
      * assume that redirects are followed.
      */
-    private static boolean obeys(Client client) {
+    private static boolean honorsDisabledRedirects(Client client) {
         String type = client.getClass().getName();
         return type.equals("feign.Client$Default")
                 || type.equals("feign.Client$Proxied")
@@ -98,7 +98,7 @@ public final class FeignPropagation implements Capability {
                 || type.startsWith("feign.http2client.");
     }
 
-    private static Request.Options still(Request.Options options) {
+    private static Request.Options withoutRedirects(Request.Options options) {
         return new Request.Options(
                 options.connectTimeout(),
                 options.connectTimeoutUnit(),
@@ -107,25 +107,25 @@ public final class FeignPropagation implements Capability {
                 false);
     }
 
-    private static Request follow(Request former, Redirect redirect) {
-        Map<String, Collection<String>> headers = new LinkedHashMap<>(former.headers());
-        headers.keySet().removeIf(name -> !redirect.carries(name) || OutgoingCall.isRequestHeader(name));
+    private static Request follow(Request previous, Redirect redirect) {
+        Map<String, Collection<String>> headers = new LinkedHashMap<>(previous.headers());
+        headers.keySet().removeIf(name -> !redirect.forwardsHeader(name) || OutgoingCall.isRequestHeader(name));
         return copy(
-                former,
+                previous,
                 Request.HttpMethod.valueOf(redirect.method()),
-                redirect.address().toString(),
+                redirect.uri().toString(),
                 headers,
                 redirect.keepsBody());
     }
 
     private static Request copy(
-            Request former,
+            Request previous,
             Request.HttpMethod method,
             String url,
             Map<String, Collection<String>> headers,
             boolean keepsBody) {
         return Request.create(
-                method, url, headers, keepsBody ? former.body() : null, former.charset(), former.requestTemplate());
+                method, url, headers, keepsBody ? previous.body() : null, previous.charset(), previous.requestTemplate());
     }
 
     private static @Nullable String first(Map<String, Collection<String>> headers, String name) {

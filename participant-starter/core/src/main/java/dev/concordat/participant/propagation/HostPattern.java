@@ -1,6 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -28,26 +28,26 @@ record HostPattern(String host, int port, String path) {
         if (BARE_IPV6.matcher(text).matches()) {
             text = "[" + text + "]";
         }
-        Target target;
+        CallTarget callTarget;
         try {
-            target = Target.of(URI.create(text.contains("://") ? text : "http://" + text));
+            callTarget = CallTarget.of(URI.create(text.contains("://") ? text : "http://" + text));
         } catch (IllegalArgumentException invalid) {
             return Optional.empty();
         }
-        String path = target.path().replaceFirst("(/\\*{0,2})+$", "");
-        return HOST.matcher(target.host()).matches() && target.port() <= MAX_PORT && !path.contains("*")
-                ? Optional.of(new HostPattern(target.host(), target.port(), path))
+        String path = callTarget.path().replaceFirst("(/\\*{0,2})+$", "");
+        return HOST.matcher(callTarget.host()).matches() && callTarget.port() <= MAX_PORT && !path.contains("*")
+                ? Optional.of(new HostPattern(callTarget.host(), callTarget.port(), path))
                 : Optional.empty();
     }
 
-    boolean matches(Target target) {
+    boolean matches(CallTarget callTarget) {
         boolean hostMatches = host.equals("*")
-                || host.equals(target.host())
-                || (host.startsWith("*.") && target.host().endsWith(host.substring(1)));
+                || host.equals(callTarget.host())
+                || (host.startsWith("*.") && callTarget.host().endsWith(host.substring(1)));
         return hostMatches
-                && (port < 0 || port == target.effectivePort())
+                && (port < 0 || port == callTarget.effectivePort())
                 && (path.isEmpty()
-                        || target.path().equals(path)
-                        || target.path().startsWith(path + "/"));
+                        || callTarget.path().equals(path)
+                        || callTarget.path().startsWith(path + "/"));
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,14 +41,14 @@ final class HostRules {
         return List.copyOf(invalid);
     }
 
-    Mode classify(Target target) {
-        if (matches(excluded, target)) {
+    Mode classify(CallTarget callTarget) {
+        if (matches(excluded, callTarget)) {
             return Mode.EXCLUDED;
         }
-        return matches(listed, target) ? Mode.LISTED : Mode.UNLISTED;
+        return matches(listed, callTarget) ? Mode.LISTED : Mode.UNLISTED;
     }
 
-    private static boolean matches(List<HostPattern> patterns, Target target) {
-        return patterns.stream().anyMatch(pattern -> pattern.matches(target));
+    private static boolean matches(List<HostPattern> patterns, CallTarget callTarget) {
+        return patterns.stream().anyMatch(pattern -> pattern.matches(callTarget));
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.URI;
@@ -40,7 +40,7 @@ public final class HttpComponentsPropagation implements ExecChainHandler {
     @Override
     public ClassicHttpResponse execute(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
             throws IOException, HttpException {
-        Optional<OutgoingCall> opened = calls.open(address(request), present(request));
+        Optional<OutgoingCall> opened = calls.open(address(request), existingHeader(request));
         if (opened.isEmpty()) {
             return chain.proceed(request, scope);
         }
@@ -51,11 +51,11 @@ public final class HttpComponentsPropagation implements ExecChainHandler {
         try {
             response = chain.proceed(request, scope);
         } catch (IOException | HttpException | RuntimeException | Error e) {
-            call.lost(e.getClass().getSimpleName());
+            call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
         try {
-            call.received(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
+            call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
                     .map(NameValuePair::getValue)
                     .toList());
             return response;
@@ -69,11 +69,11 @@ public final class HttpComponentsPropagation implements ExecChainHandler {
         try {
             return request.getUri();
         } catch (URISyntaxException e) {
-            return Target.parse(e.getInput());
+            return CallTarget.parse(e.getInput());
         }
     }
 
-    private static @Nullable String present(ClassicHttpRequest request) {
+    private static @Nullable String existingHeader(ClassicHttpRequest request) {
         Header header = request.getFirstHeader(TransactionHeader.NAME);
         return header == null ? null : header.getValue();
     }

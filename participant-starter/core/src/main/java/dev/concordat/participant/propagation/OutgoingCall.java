@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One HTTP exchange during a global transaction. A client adapter replaces all {@link #REQUEST_HEADERS} with the header
- * of the call, sends the request, and then calls {@link #received} or {@link #lost}.
+ * of the call, sends the request, and then calls {@link #onResponse} or {@link #onNoResponse}.
  */
 sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall {
 
@@ -34,7 +34,7 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall {
     /** Returns the header value for a client that may follow redirects automatically. */
     String header();
 
-    /** Returns the header value for a client that passes every response to {@link #received}. */
+    /** Returns the header value for a client that passes every response to {@link #onResponse}. */
     String headerReportingRedirects();
 
     /**
@@ -43,12 +43,12 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall {
      * @param headers returns the values of a response header; null or empty if it is absent
      * @throws BranchRefusedException if the transaction has ended or the callee aborts it; close the response then
      */
-    default void received(int status, Function<String, @Nullable List<String>> headers) {
+    default void onResponse(int status, Function<String, @Nullable List<String>> headers) {
         List<String> values = headers.apply(AbortHeader.NAME);
         // First, so that this cause is reported rather than a refused vote that results from it.
         BranchRefusedException aborted =
-                values == null || values.isEmpty() ? null : aborted(AbortHeader.parse(values.get(0)));
-        answered(status, headers.apply(BranchesHeader.NAME));
+                values == null || values.isEmpty() ? null : onAbort(AbortHeader.parse(values.get(0)));
+        recordVotes(status, headers.apply(BranchesHeader.NAME));
         if (aborted != null) {
             throw aborted;
         }
@@ -60,11 +60,11 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall {
      * @param values of {@link BranchesHeader#NAME}; null if the response has none
      * @throws BranchRefusedException if the transaction has ended
      */
-    void answered(int status, @Nullable List<String> values);
+    void recordVotes(int status, @Nullable List<String> values);
 
     /** Marks the transaction rollback-only at the callee's request, and returns the exception to throw. */
-    BranchRefusedException aborted(AbortHeader abort);
+    BranchRefusedException onAbort(AbortHeader abort);
 
     /** Records that no readable response arrived. */
-    void lost(String problem);
+    void onNoResponse(String problem);
 }

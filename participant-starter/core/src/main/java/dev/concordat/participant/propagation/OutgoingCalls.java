@@ -4,7 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.guard.Guards;
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 public final class OutgoingCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingCalls.class);
-    private static final int MAX_REMEMBERED = 1_000;
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final int MAX_CACHED = 1_000;
+    private static final Duration CACHE_TTL = Duration.ofDays(1);
 
     private final HostRules hosts;
     private final boolean acceptsStubs;
-    private final ExpiringCache<String, ParticipantName> seen;
+    private final ExpiringCache<String, ParticipantName> participants;
     private final ExpiringCache<String, Boolean> warned;
 
     /** Creates an instance that propagates to these hosts. */
@@ -36,9 +36,9 @@ public final class OutgoingCalls {
         this(hosts, System::nanoTime);
     }
 
-    /** {@code nanos} is a monotonic clock, by which cached information about other services expires after a day. */
-    OutgoingCalls(PropagationHosts hosts, LongSupplier nanos) {
-        this(hosts, nanos, false);
+    /** {@code nanoClock} is a monotonic clock, by which cached information about other services expires after a day. */
+    OutgoingCalls(PropagationHosts hosts, LongSupplier nanoClock) {
+        this(hosts, nanoClock, false);
     }
 
     /**
@@ -49,11 +49,11 @@ public final class OutgoingCalls {
         return new OutgoingCalls(hosts, System::nanoTime, true);
     }
 
-    private OutgoingCalls(PropagationHosts hosts, LongSupplier nanos, boolean acceptsStubs) {
+    private OutgoingCalls(PropagationHosts hosts, LongSupplier nanoClock, boolean acceptsStubs) {
         this.acceptsStubs = acceptsStubs;
         this.hosts = new HostRules(hosts);
-        this.seen = new ExpiringCache<>(MAX_REMEMBERED, KEPT, nanos);
-        this.warned = new ExpiringCache<>(MAX_REMEMBERED, KEPT, nanos);
+        this.participants = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
+        this.warned = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
         for (String entry : this.hosts.invalidEntries()) {
             LOG.warn(
                     "A host entry is invalid and matches nothing. Write host, host:port, *.suffix or a URL; address"
@@ -65,64 +65,64 @@ public final class OutgoingCalls {
     /**
      * Opens a call of this thread's global transaction.
      *
-     * @param present the request's existing value of {@link TransactionHeader#NAME}, if any
+     * @param existingHeader the request's existing value of {@link TransactionHeader#NAME}, if any
      * @return empty if the request is to be sent unchanged: there is no transaction, the host is excluded, or an outer
      *     adapter has already opened the call
      * @throws BranchRefusedException if the transaction has ended or timed out; the call must not be made
      */
-    public Optional<OutgoingCall> open(URI address, @Nullable String present) {
-        return open(BranchScope.current().orElse(null), address, present);
+    public Optional<OutgoingCall> open(URI address, @Nullable String existingHeader) {
+        return open(BranchScope.current().orElse(null), address, existingHeader);
     }
 
     /** Like {@link #open(URI, String)}, for a scope that is not bound to the current thread. */
-    public Optional<OutgoingCall> open(@Nullable BranchScope scope, URI address, @Nullable String present) {
+    public Optional<OutgoingCall> open(@Nullable BranchScope scope, URI address, @Nullable String existingHeader) {
         if (scope == null) {
-            return BranchScope.strayedFrom().flatMap(origin -> openOnStrayThread(origin, address));
+            return BranchScope.strayThreadOrigin().flatMap(origin -> openOnStrayThread(origin, address));
         }
-        if (isOpen(scope, present)) {
+        if (isOpen(scope, existingHeader)) {
             return Optional.empty();
         }
-        Target target = Target.of(address);
-        HostRules.Mode mode = hosts.classify(target);
+        CallTarget callTarget = CallTarget.of(address);
+        HostRules.Mode mode = hosts.classify(callTarget);
         if (scope.isReadOnly()) {
             scope.markRead();
         } else if (mode == HostRules.Mode.LISTED) {
             return Optional.of(enlist(scope, address));
         }
-        return withoutBranch(scope, target, mode);
+        return withoutBranch(scope, callTarget, mode);
     }
 
     /** A thread without the transaction context cannot enlist a call, but may make those that need no branch. */
     private Optional<OutgoingCall> openOnStrayThread(BranchScope origin, URI address) {
-        Target target = Target.of(address);
-        HostRules.Mode mode = hosts.classify(target);
+        CallTarget callTarget = CallTarget.of(address);
+        HostRules.Mode mode = hosts.classify(callTarget);
         if (mode == HostRules.Mode.LISTED && !origin.isReadOnly()) {
             Guards.WRITES.rejectStrayThread();
             // The transaction has ended in the meantime.
             return Optional.empty();
         }
-        return withoutBranch(origin, target, mode);
+        return withoutBranch(origin, callTarget, mode);
     }
 
-    private Optional<OutgoingCall> withoutBranch(BranchScope scope, Target target, HostRules.Mode mode) {
+    private Optional<OutgoingCall> withoutBranch(BranchScope scope, CallTarget callTarget, HostRules.Mode mode) {
         if (mode == HostRules.Mode.EXCLUDED) {
             return Optional.empty();
         }
         if (mode == HostRules.Mode.UNLISTED) {
-            warnOnce(target);
+            warnOnce(callTarget);
         }
-        return Optional.of(new ReadOnlyCall(scope, target));
+        return Optional.of(new ReadOnlyCall(scope, callTarget));
     }
 
     /** Whether the address is in neither list. */
     boolean isUnlisted(URI address) {
-        return hosts.classify(Target.of(address)) == HostRules.Mode.UNLISTED;
+        return hosts.classify(CallTarget.of(address)) == HostRules.Mode.UNLISTED;
     }
 
     private OutgoingCall enlist(BranchScope scope, URI address) {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(
-                    scope.transaction(), "it has timed out, so " + Target.of(address) + " is not called", null);
+                    scope.transaction(), "it has timed out, so " + CallTarget.of(address) + " is not called", null);
         }
         BranchId branch;
         try {
@@ -130,7 +130,7 @@ public final class OutgoingCalls {
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
-                    Target.of(address) + " is not called: " + e.getMessage()
+                    CallTarget.of(address) + " is not called: " + e.getMessage()
                             + (scope.branches().isSealed()
                                     ? ". Wait for work on other threads before the method that began the transaction returns"
                                     : ""),
@@ -143,12 +143,12 @@ public final class OutgoingCalls {
      * Returns whether the header belongs to a call that this scope has opened. A header that was copied from the
      * incoming request does not, and its votes would be lost.
      */
-    private static boolean isOpen(BranchScope scope, @Nullable String present) {
-        if (present == null) {
+    private static boolean isOpen(BranchScope scope, @Nullable String existingHeader) {
+        if (existingHeader == null) {
             return false;
         }
         try {
-            TransactionHeader header = TransactionHeader.parse(present);
+            TransactionHeader header = TransactionHeader.parse(existingHeader);
             return header.transaction().equals(scope.transaction())
                     && scope.branches().isOpenCall(header.branch());
         } catch (IllegalArgumentException malformed) {
@@ -161,25 +161,25 @@ public final class OutgoingCalls {
      * lost call.
      */
     @Nullable
-    ParticipantName seenAt(URI address) {
-        return seen.get(String.valueOf(address.getAuthority())).orElse(null);
+    ParticipantName participantAt(URI address) {
+        return participants.get(String.valueOf(address.getAuthority())).orElse(null);
     }
 
     boolean acceptsStubs() {
         return acceptsStubs;
     }
 
-    void remember(URI address, ParticipantName participant) {
-        seen.put(String.valueOf(address.getAuthority()), participant);
+    void recordParticipant(URI address, ParticipantName participant) {
+        participants.put(String.valueOf(address.getAuthority()), participant);
     }
 
-    private void warnOnce(Target target) {
-        if (warned.putIfNew(target.host(), true)) {
+    private void warnOnce(CallTarget callTarget) {
+        if (warned.putIfAbsent(callTarget.host(), true)) {
             LOG.warn(
                     "A host that is called during global transactions is in neither concordat.propagation.hosts nor"
                             + " concordat.propagation.excluded-hosts. A service with a current starter rejects writes"
                             + " in these calls; the writes of any other service are not atomic, host={}",
-                    target.host().isEmpty() ? target : target.host());
+                    callTarget.host().isEmpty() ? callTarget : callTarget.host());
         }
     }
 }

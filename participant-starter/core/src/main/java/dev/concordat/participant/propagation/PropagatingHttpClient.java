@@ -42,11 +42,11 @@ public final class PropagatingHttpClient extends HttpClient {
         }
         OutgoingCall call = opened.get();
         try {
-            HttpResponse<T> response = delegate.send(with(request, call), handler);
-            answered(call, response);
+            HttpResponse<T> response = delegate.send(withHeader(request, call), handler);
+            recordResponse(call, response);
             return response;
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
-            call.lost(e.getClass().getSimpleName());
+            call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
     }
@@ -67,11 +67,11 @@ public final class PropagatingHttpClient extends HttpClient {
         }
         OutgoingCall call = opened.get();
         // Canceling the dependent future does not cancel the exchange, so the response is still recorded.
-        return delegate.sendAsync(with(request, call), handler, pushes).whenComplete((response, thrown) -> {
+        return delegate.sendAsync(withHeader(request, call), handler, pushes).whenComplete((response, thrown) -> {
             if (response != null) {
-                answered(call, response);
+                recordResponse(call, response);
             } else {
-                call.lost(thrown == null ? "no response" : thrown.getClass().getSimpleName());
+                call.onNoResponse(thrown == null ? "no response" : thrown.getClass().getSimpleName());
             }
         });
     }
@@ -82,16 +82,16 @@ public final class PropagatingHttpClient extends HttpClient {
                 request.headers().firstValue(TransactionHeader.NAME).orElse(null));
     }
 
-    private HttpRequest with(HttpRequest request, OutgoingCall call) {
+    private HttpRequest withHeader(HttpRequest request, OutgoingCall call) {
         String header = delegate.followRedirects() == Redirect.NEVER ? call.headerReportingRedirects() : call.header();
         return HttpRequest.newBuilder(request, (name, value) -> !OutgoingCall.isRequestHeader(name))
                 .setHeader(call.headerName(), header)
                 .build();
     }
 
-    private static void answered(OutgoingCall call, HttpResponse<?> response) {
+    private static void recordResponse(OutgoingCall call, HttpResponse<?> response) {
         try {
-            call.received(response.statusCode(), response.headers()::allValues);
+            call.onResponse(response.statusCode(), response.headers()::allValues);
         } catch (RuntimeException e) {
             close(response.body(), e);
             throw e;

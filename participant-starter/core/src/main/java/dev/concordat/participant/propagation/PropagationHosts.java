@@ -1,6 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
 import java.util.List;
 
@@ -19,11 +19,11 @@ public record PropagationHosts(List<String> allowed, List<String> excluded) {
 
     /** Whether a call to this address carries the header. */
     public boolean contains(URI address) {
-        return new HostRules(this).classify(Target.of(address)) == HostRules.Mode.LISTED;
+        return new HostRules(this).classify(CallTarget.of(address)) == HostRules.Mode.LISTED;
     }
 
     /** Whether this address is excluded. */
     public boolean excludes(URI address) {
-        return new HostRules(this).classify(Target.of(address)) == HostRules.Mode.EXCLUDED;
+        return new HostRules(this).classify(CallTarget.of(address)) == HostRules.Mode.EXCLUDED;
     }
 }

@@ -4,7 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
-import dev.concordat.participant.internal.http.Target;
+import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A call that carries the read-only marker. It has no branch, so it affects the transaction only if the callee reports
  * that it rejected a write.
  */
-record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
+record ReadOnlyCall(BranchScope scope, CallTarget target) implements OutgoingCall {
 
     @Override
     public boolean isEnlisted() {
@@ -32,12 +32,12 @@ record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
     }
 
     @Override
-    public void answered(int status, @Nullable List<String> values) {
+    public void recordVotes(int status, @Nullable List<String> values) {
         // There are no votes.
     }
 
     @Override
-    public BranchRefusedException aborted(AbortHeader abort) {
+    public BranchRefusedException onAbort(AbortHeader abort) {
         if (scope.isReadOnly()) {
             // The host to list is the one that this service was called at, and only its caller knows that name.
             return Guards.WRITES.rejectWrite(scope, "at " + target + ", " + abort.cause(), null);
@@ -46,12 +46,12 @@ record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
                 + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"
                 + " concordat.propagation.hosts. Excluding it gives up atomicity: its writes stay when the transaction"
                 + " aborts. The call to " + target + " was rejected: " + abort.cause();
-        scope.branches().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
+        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
         return new BranchRefusedException(scope.transaction(), detail, null);
     }
 
     @Override
-    public void lost(String problem) {
+    public void onNoResponse(String problem) {
         // A participant has written nothing, and a third party is outside the transaction.
     }
 }

@@ -60,7 +60,7 @@ class OutboxAutoConfiguration {
         return new OutboxStores(
                 () -> databases == null
                         ? List.of()
-                        : databases.members().stream()
+                        : databases.entries().stream()
                                 .filter(member -> !member.database().isStandby())
                                 .map(member -> member.database().phaseTwo())
                                 .toList(),

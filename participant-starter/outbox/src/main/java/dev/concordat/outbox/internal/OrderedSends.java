@@ -61,37 +61,37 @@ public final class OrderedSends {
     public void publish(List<Message> messages) throws InterruptedException {
         List<Message> unsent = messages;
         while (!unsent.isEmpty() && sender.isCurrent()) {
-            List<Message> later = send(unsent, messages.size() <= SMALL_BATCH);
+            List<Message> deferred = send(unsent, messages.size() <= SMALL_BATCH);
             unsent = awaitResults();
             if (!inFlight.isEmpty()) {
                 awaitOverdue();
                 return;
             }
-            unsent.addAll(later);
+            unsent.addAll(deferred);
         }
     }
 
     /** Sends the messages that may be in flight together, and returns the others. */
     private List<Message> send(List<Message> messages, boolean inSequence) {
-        List<Message> later = new ArrayList<>();
+        List<Message> deferred = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {
             Message message = messages.get(i);
             boolean laneIsBusy = inFlight.containsKey(message.lane());
             if (laneIsBusy && !inSequence) {
-                later.add(message);
+                deferred.add(message);
             } else if (!receipts.isBlocked(message)) {
                 boolean alone = laneIsBusy || sender.isSentAlone(message);
-                boolean waits = alone && !inFlight.isEmpty();
-                if (!waits) {
+                boolean mustWait = alone && !inFlight.isEmpty();
+                if (!mustWait) {
                     inFlight.put(message.lane(), new InFlight(message, sendOne(message, alone)));
                 }
                 if (alone) {
-                    later.addAll(messages.subList(waits ? i : i + 1, messages.size()));
+                    deferred.addAll(messages.subList(mustWait ? i : i + 1, messages.size()));
                     break;
                 }
             }
         }
-        return later;
+        return deferred;
     }
 
     private CompletableFuture<?> sendOne(Message message, boolean alone) {
@@ -105,27 +105,27 @@ public final class OrderedSends {
     /** Records the results that arrive in time, and returns the messages to send again. */
     private List<Message> awaitResults() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(OVERDUE_MILLIS);
-        List<Message> again = new ArrayList<>();
+        List<Message> toResend = new ArrayList<>();
         for (InFlight sent : List.copyOf(inFlight.values())) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             try {
                 sent.result().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                receipts.acknowledged(sent.message());
+                receipts.markAcknowledged(sent.message());
             } catch (ExecutionException e) {
                 if (sender.isCollateral(Objects.requireNonNullElse(e.getCause(), e))
                         && resends.merge(sent.message(), 1, Integer::sum) <= MAX_RESENDS) {
-                    again.add(sent.message());
+                    toResend.add(sent.message());
                 } else {
-                    receipts.failed(sent.message(), Receipts.describe(e));
+                    receipts.markFailed(sent.message(), Receipts.describe(e));
                 }
             } catch (TimeoutException stillInFlight) {
                 continue;
             }
             inFlight.remove(sent.message().lane());
         }
-        return again;
+        return toResend;
     }
 
     private void awaitOverdue() throws InterruptedException {
@@ -134,6 +134,6 @@ public final class OrderedSends {
             receipts.markOverdue(inFlight.keySet());
             var unused = awaitResults();
         }
-        inFlight.values().forEach(sent -> receipts.failed(sent.message(), "The broker did not acknowledge it"));
+        inFlight.values().forEach(sent -> receipts.markFailed(sent.message(), "The broker did not acknowledge it"));
     }
 }

@@ -19,14 +19,14 @@ public final class Receipts {
     public record Failure(Message message, String error) {}
 
     /** Records the broker's acknowledgement. After a failure in its lane the message is kept, to be repeated in order. */
-    public synchronized void acknowledged(Message message) {
+    public synchronized void markAcknowledged(Message message) {
         if (!isBlocked(message)) {
             published.add(message);
         }
     }
 
     /** Records a failure, which blocks the rest of the lane. */
-    public synchronized void failed(Message message, String error) {
+    public synchronized void markFailed(Message message, String error) {
         failures.putIfAbsent(message.lane(), new Failure(message, error));
     }
 

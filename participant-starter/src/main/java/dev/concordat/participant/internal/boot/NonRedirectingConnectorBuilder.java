@@ -15,13 +15,13 @@ public record NonRedirectingConnectorBuilder(ClientHttpConnectorBuilder<?> build
 
     @Override
     public ClientHttpConnector build(@Nullable HttpClientSettings settings) {
-        ClientHttpConnector wanted = builder.build(settings);
-        HttpClientSettings given = settings == null ? HttpClientSettings.defaults() : settings;
-        if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
-            return new NonRedirectingConnector(wanted, () -> wanted, false);
+        ClientHttpConnector configured = builder.build(settings);
+        HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
+        if (effective.redirects() == HttpRedirects.DONT_FOLLOW) {
+            return new NonRedirectingConnector(configured, () -> configured, false);
         }
-        HttpClientSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
-        return new NonRedirectingConnector(wanted, () -> builder.build(still), true);
+        HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);
+        return new NonRedirectingConnector(configured, () -> builder.build(withoutRedirects), true);
     }
 
     @Override

@@ -15,13 +15,13 @@ public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> bu
 
     @Override
     public ClientHttpRequestFactory build(@Nullable HttpClientSettings settings) {
-        ClientHttpRequestFactory wanted = builder.build(settings);
-        HttpClientSettings given = settings == null ? HttpClientSettings.defaults() : settings;
-        if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
-            return new NonRedirectingRequestFactory(wanted, () -> wanted, false);
+        ClientHttpRequestFactory configured = builder.build(settings);
+        HttpClientSettings effective = settings == null ? HttpClientSettings.defaults() : settings;
+        if (effective.redirects() == HttpRedirects.DONT_FOLLOW) {
+            return new NonRedirectingRequestFactory(configured, () -> configured, false);
         }
-        HttpClientSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
-        return new NonRedirectingRequestFactory(wanted, () -> builder.build(still), true);
+        HttpClientSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);
+        return new NonRedirectingRequestFactory(configured, () -> builder.build(withoutRedirects), true);
     }
 
     @Override

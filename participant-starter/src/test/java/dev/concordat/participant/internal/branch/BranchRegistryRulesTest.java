@@ -39,37 +39,37 @@ class BranchRegistryRulesTest {
     }
 
     @Nested
-    class ACallThatFailed {
+    class FailedCall {
 
         @Test
         void cannotReportBranchesOfOtherCalls() {
             BranchId call = registry.openCall();
 
-            assertThatIllegalArgumentException().isThrownBy(() -> registry.failed(call, header("2", Vote.PREPARED)));
-            assertThatIllegalArgumentException().isThrownBy(() -> registry.failed(call, header("11", Vote.PREPARED)));
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.recordErrorResponse(call, header("2", Vote.PREPARED)));
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.recordErrorResponse(call, header("11", Vote.PREPARED)));
             assertThat(registry.isOpenCall(call)).isTrue();
         }
 
         @Test
         void endsExactlyOnce() {
             BranchId call = registry.openCall();
-            registry.failed(call, new BranchesHeader(List.of()));
+            registry.recordErrorResponse(call, new BranchesHeader(List.of()));
 
             assertThat(registry.isOpenCall(call)).isFalse();
-            assertThatIllegalStateException().isThrownBy(() -> registry.failed(call, new BranchesHeader(List.of())));
-            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThatIllegalStateException().isThrownBy(() -> registry.recordErrorResponse(call, new BranchesHeader(List.of())));
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
 
         @Test
         void needsNoAbortIfItOnlyRead() {
-            registry.failed(registry.openCall(), header("1", Vote.READ_ONLY));
+            registry.recordErrorResponse(registry.openCall(), header("1", Vote.READ_ONLY));
 
-            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
     }
 
     @Nested
-    class WhatACaller {
+    class CallerReport {
 
         @Test
         void openLocalTransactionIsNotAnOpenCall() {
@@ -94,75 +94,75 @@ class BranchRegistryRulesTest {
             assertThat(registry.isSealed()).isFalse();
             registry.seal();
             assertThat(registry.isSealed()).isTrue();
-            registry.rolledBack(new BranchId("1"));
+            registry.recordRollback(new BranchId("1"));
             assertThat(registry.isEmpty()).isTrue();
         }
 
         @Test
         void registryOfACallKnowsItsOwnBranch() {
-            assertThat(BranchRegistry.ofCall(new BranchId("4"), BANK).own()).contains(new BranchId("4"));
-            assertThat(registry.own()).isEmpty();
+            assertThat(BranchRegistry.ofCall(new BranchId("4"), BANK).ownBranch()).contains(new BranchId("4"));
+            assertThat(registry.ownBranch()).isEmpty();
         }
 
         @Test
         void registryListsOnlyLocallyPreparedBranches() {
             BranchId prepared = registry.openLocal();
-            registry.voted(prepared, Vote.PREPARED);
-            registry.voted(registry.openLocal(), Vote.READ_ONLY);
-            registry.answered(registry.openCall(), header("3", Vote.PREPARED));
+            registry.recordVote(prepared, Vote.PREPARED);
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+            registry.recordResponse(registry.openCall(), header("3", Vote.PREPARED));
 
-            assertThat(registry.prepared()).containsExactly(prepared);
+            assertThat(registry.preparedBranches()).containsExactly(prepared);
         }
     }
 
     @Nested
-    class AnAbort {
+    class Aborts {
 
-        private Conclusion.Abort abort(BranchRegistry of) {
+        private CompletionIntent.Abort abort(BranchRegistry of) {
             of.setRollbackOnly("why", "because");
-            return (Conclusion.Abort) of.conclusion();
+            return (CompletionIntent.Abort) of.completionIntent();
         }
 
         @Test
         void isNotSentIfNothingMayBePrepared() {
-            registry.voted(registry.openLocal(), Vote.READ_ONLY);
-            registry.rolledBack(registry.openLocal());
-            registry.answered(registry.openCall(), new BranchesHeader(List.of()));
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+            registry.recordRollback(registry.openLocal());
+            registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
 
-            assertThat(abort(registry).mustBeTold()).isFalse();
-            assertThat(registry.toAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
+            assertThat(abort(registry).requestRequired()).isFalse();
+            assertThat(registry.branchesToAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
         }
 
         @Test
         void isSentAfterALostCallToAnUnknownParticipant() {
-            tolerant.lost(tolerant.openCall(), null, "no answer");
+            tolerant.recordLostCall(tolerant.openCall(), null, "no answer");
 
             assertThat(abort(tolerant))
-                    .isEqualTo(new Conclusion.Abort(new AbortCause("why", "because"), List.of(), true));
+                    .isEqualTo(new CompletionIntent.Abort(new AbortCause("why", "because"), List.of(), true));
         }
 
         @Test
         void isSentForAPreparedBranch() {
-            registry.answered(registry.openCall(), PREPARED);
+            registry.recordResponse(registry.openCall(), PREPARED);
 
-            assertThat(abort(registry).mustBeTold()).isTrue();
+            assertThat(abort(registry).requestRequired()).isTrue();
         }
 
         @Test
         void isSentForAFailedCallThatHadPrepared() {
-            registry.failed(registry.openCall(), PREPARED);
+            registry.recordErrorResponse(registry.openCall(), PREPARED);
 
             assertThat(abort(registry))
-                    .isEqualTo(new Conclusion.Abort(
+                    .isEqualTo(new CompletionIntent.Abort(
                             new AbortCause("why", "because"), List.of(named("1", "ledger")), true));
         }
 
         @Test
         void listsARefusedBranchBecauseItMayBePrepared() {
-            registry.voted(registry.openLocal(), Vote.REFUSED);
+            registry.recordVote(registry.openLocal(), Vote.REFUSED);
 
-            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
-                assertThat(abort.mustBeTold()).isTrue();
+            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+                assertThat(abort.requestRequired()).isTrue();
                 assertThat(abort.branches()).containsExactly(named("1", "bank"));
             });
         }
@@ -184,24 +184,24 @@ class BranchRegistryRulesTest {
     }
 
     @Nested
-    class WorkThatIsRepeated {
+    class RetriedWork {
 
         private final LocalWork work = new LocalWork("Notes.write", false);
 
         @Test
         void refusedAttemptStillNeedsAnAbort() {
-            registry.voted(registry.openLocal(), Vote.REFUSED, work, "full");
-            registry.voted(registry.openLocal(), Vote.READ_ONLY, work, "");
+            registry.recordVote(registry.openLocal(), Vote.REFUSED, work, "full");
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(named("1", "bank"))));
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank"))));
         }
 
         @Test
         void rolledBackAttemptLeavesNothing() {
-            registry.rolledBack(registry.openLocal(), work);
-            registry.voted(registry.openLocal(), Vote.READ_ONLY, work, "");
+            registry.recordRollback(registry.openLocal(), work);
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
     }
 
@@ -211,7 +211,7 @@ class BranchRegistryRulesTest {
         BranchId read = registry.openLocal();
         registry.seal();
 
-        registry.leftAfterReading(read);
+        registry.recordReadOnlyClose(read);
 
         assertThat(registry.rollbackOnly().map(AbortCause::reason)).contains("still-open");
     }
@@ -222,12 +222,12 @@ class BranchRegistryRulesTest {
         @Test
         void failureReportListsOnlyPossiblyPreparedBranches() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.voted(call.openLocal(), Vote.READ_ONLY);
-            call.answered(call.openCall(), header("4.1", Vote.READ_ONLY));
-            call.answered(call.openCall(), header("4.2", Vote.PREPARED));
-            call.lost(call.openCall(), null, "no answer");
-            call.lost(call.openCall(), LEDGER, "no answer");
-            call.failed(call.openCall(), header("4.5", Vote.PREPARED));
+            call.recordVote(call.openLocal(), Vote.READ_ONLY);
+            call.recordResponse(call.openCall(), header("4.1", Vote.READ_ONLY));
+            call.recordResponse(call.openCall(), header("4.2", Vote.PREPARED));
+            call.recordLostCall(call.openCall(), null, "no answer");
+            call.recordLostCall(call.openCall(), LEDGER, "no answer");
+            call.recordErrorResponse(call.openCall(), header("4.5", Vote.PREPARED));
 
             assertThat(call.reportFailure(List.of()).branches())
                     .containsExactly(
@@ -247,8 +247,8 @@ class BranchRegistryRulesTest {
         @Test
         void refusalReportIncludesTheCauseAndTheNote() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.note("the disk is slow");
-            call.voted(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
+            call.recordProblem("the disk is slow");
+            call.recordVote(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
 
             assertThat(call.report().branches())
                     .containsExactly(Entry.refused(new BranchId("4"), BANK, "its time was up (the disk is slow)"));
@@ -256,11 +256,11 @@ class BranchRegistryRulesTest {
     }
 
     @Nested
-    class Bounds {
+    class LimitChecks {
 
         private void fill(BranchRegistry of) {
             for (int i = 0; i < Limits.MAX_BRANCHES; i++) {
-                of.voted(of.openLocal(), Vote.PREPARED);
+                of.recordVote(of.openLocal(), Vote.PREPARED);
             }
         }
 
@@ -268,15 +268,15 @@ class BranchRegistryRulesTest {
         void commitAcceptsTheMaximumNumberOfBranches() {
             fill(registry);
 
-            assertThat(registry.conclusion())
-                    .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
+            assertThat(registry.completionIntent())
+                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES));
         }
 
         @Test
         void heldBranchesCountTowardTheLimit() {
             BranchId call = registry.openCall();
-            registry.answered(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
+            registry.recordResponse(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
             fill(registry);
 
             assertThatIllegalStateException().isThrownBy(registry::openLocal).withMessageContaining("64 branches");
@@ -285,7 +285,7 @@ class BranchRegistryRulesTest {
         private void read(BranchRegistry of, int times) {
             for (int i = 0; i < times; i++) {
                 BranchId call = of.openCall();
-                of.answered(call, header(call.value(), Vote.READ_ONLY));
+                of.recordResponse(call, header(call.value(), Vote.READ_ONLY));
             }
         }
 
@@ -295,27 +295,27 @@ class BranchRegistryRulesTest {
             fill(registry);
             read(registry, 70);
 
-            assertThat(registry.conclusion())
-                    .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
+            assertThat(registry.completionIntent())
+                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES)
                             .allMatch(branch -> "prepared".equals(branch.vote()))
-                            .isEqualTo(registry.toAbort()));
+                            .isEqualTo(registry.branchesToAbort()));
         }
 
         @Test
         void concurrentCallsDoNotCountBeforeTheyVote() {
             List<BranchId> calls =
                     Stream.generate(registry::openCall).limit(100).toList();
-            calls.forEach(call -> registry.answered(call, header(call.value(), Vote.READ_ONLY)));
+            calls.forEach(call -> registry.recordResponse(call, header(call.value(), Vote.READ_ONLY)));
 
-            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Nothing.class);
+            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
         }
 
         @Test
         void responseListsEveryPreparedBranchButOnlyAFewReadOnlyOnes() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             read(call, 200);
-            call.voted(call.openLocal(), Vote.PREPARED);
+            call.recordVote(call.openLocal(), Vote.PREPARED);
 
             assertThat(call.report().branches())
                     .hasSizeLessThan(10)
@@ -325,7 +325,7 @@ class BranchRegistryRulesTest {
         @Test
         void callDepthLimitIsNamedAndFailsTheTransaction() {
             BranchRegistry deep = BranchRegistry.ofCall(new BranchId("1" + ".1".repeat(15)), BANK);
-            deep.voted(deep.openLocal(), Vote.PREPARED);
+            deep.recordVote(deep.openLocal(), Vote.PREPARED);
 
             assertThatIllegalStateException()
                     .isThrownBy(deep::openCall)
@@ -333,26 +333,26 @@ class BranchRegistryRulesTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> deep.openLocalIn("da"))
                     .withMessageContaining("call depth");
-            assertThat(deep.fatalCause()).map(AbortCause::reason).contains("too-large");
+            assertThat(deep.globalAbortCause()).map(AbortCause::reason).contains("too-large");
         }
 
         @Test
         void operationLimitIsNamedAndFailsTheTransaction() {
             for (int i = 0; i < ExceededLimit.MAX_OPERATIONS; i++) {
-                registry.answered(registry.openCall(), new BranchesHeader(List.of()));
+                registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
             }
 
             assertThatIllegalStateException().isThrownBy(registry::openCall).withMessageContaining("10000 calls");
-            assertThat(registry.fatalCause()).isPresent();
+            assertThat(registry.globalAbortCause()).isPresent();
         }
 
         @Test
         void workInAHeldTransactionIsNotASeparateBranch() {
             BranchId first = registry.openLocal();
-            registry.joined(first, first, "i-1", LocalWork.UNKNOWN);
+            registry.recordJoin(first, first, "i-1", LocalWork.UNKNOWN);
             for (int i = 0; i < 2 * Limits.MAX_BRANCHES; i++) {
-                registry.joined(registry.openLocal(), first, "i-1", LocalWork.UNKNOWN);
-                registry.answered(registry.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
+                registry.recordJoin(registry.openLocal(), first, "i-1", LocalWork.UNKNOWN);
+                registry.recordResponse(registry.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
             }
 
             assertThat(registry.isSealed()).isFalse();
@@ -362,18 +362,18 @@ class BranchRegistryRulesTest {
         @Test
         void callThatExceedsTheBranchLimitCausesAnAbort() {
             for (int i = 1; i < Limits.MAX_BRANCHES; i++) {
-                registry.voted(registry.openLocal(), Vote.PREPARED);
+                registry.recordVote(registry.openLocal(), Vote.PREPARED);
             }
             BranchId call = registry.openCall();
             List<Entry> two = new ArrayList<>();
             two.add(new Entry(call, LEDGER, Vote.PREPARED));
             two.add(new Entry(call.child(1), LEDGER, Vote.PREPARED));
-            registry.answered(call, new BranchesHeader(two));
+            registry.recordResponse(call, new BranchesHeader(two));
 
-            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("too-large");
                 assertThat(abort.branches()).hasSize(Limits.MAX_BRANCHES);
-                assertThat(abort.mustBeTold()).isTrue();
+                assertThat(abort.requestRequired()).isTrue();
             });
         }
     }

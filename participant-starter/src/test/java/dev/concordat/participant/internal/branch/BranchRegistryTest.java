@@ -56,20 +56,20 @@ class BranchRegistryTest {
     void onlyTheFirstLocalTransactionHasACallerAssignedName() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
-        assertThat(call.givenOut(call.openLocalIn("da"), "da")).contains(new BranchId("4"));
-        assertThat(call.givenOut(call.openLocalIn("da"), "da")).isEmpty();
-        assertThat(registry.givenOut(registry.openLocalIn("da"), "da")).isEmpty();
+        assertThat(call.callerAssignedId(call.openLocalIn("da"), "da")).contains(new BranchId("4"));
+        assertThat(call.callerAssignedId(call.openLocalIn("da"), "da")).isEmpty();
+        assertThat(registry.callerAssignedId(registry.openLocalIn("da"), "da")).isEmpty();
     }
 
     @Test
     void preparedAndReadOnlyBranchesAreListedInTheCommit() {
-        registry.voted(registry.openLocal(), Vote.PREPARED);
-        registry.answered(
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+        registry.recordResponse(
                 registry.openCall(),
                 header("\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
 
-        assertThat(registry.conclusion())
-                .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
+        assertThat(registry.completionIntent())
+                .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                         .containsExactly(
                                 new BranchRequest("1", "bank", "prepared", null),
                                 new BranchRequest("2", "ledger", "read-only", null),
@@ -78,19 +78,19 @@ class BranchRegistryTest {
 
     @Test
     void withoutAnythingPreparedThereIsNothingToDecide() {
-        registry.voted(registry.openLocal(), Vote.READ_ONLY);
-        registry.rolledBack(registry.openLocal(), new LocalWork("Notes.write", true));
-        registry.answered(registry.openCall(), header(""));
+        registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+        registry.recordRollback(registry.openLocal(), new LocalWork("Notes.write", true));
+        registry.recordResponse(registry.openCall(), header(""));
 
-        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
     void refusalMarksTheTransactionRollbackOnly() {
-        registry.voted(registry.openLocal(), Vote.PREPARED);
-        registry.answered(registry.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+        registry.recordResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
 
-        assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+        assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("vote-refused");
             assertThat(abort.branches())
                     .containsExactly(
@@ -101,13 +101,13 @@ class BranchRegistryTest {
 
     @Test
     void lostCallForcesAnAbortAndIsListedIfItsParticipantIsKnown() {
-        registry.lost(registry.openCall(), LEDGER, "no answer");
-        registry.lost(registry.openCall(), null, "no answer either");
+        registry.recordLostCall(registry.openCall(), LEDGER, "no answer");
+        registry.recordLostCall(registry.openCall(), null, "no answer either");
 
-        assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+        assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause()).isEqualTo(new AbortCause("lost-call", "no answer"));
             assertThat(abort.branches()).containsExactly(new BranchRequest("1", "ledger", null, null));
-            assertThat(abort.mustBeTold()).isTrue();
+            assertThat(abort.requestRequired()).isTrue();
         });
     }
 
@@ -115,8 +115,8 @@ class BranchRegistryTest {
     void branchStillOpenAtTheEndForcesAnAbortAndCannotVote() {
         BranchId open = registry.openLocal();
 
-        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
-        assertThatIllegalStateException().isThrownBy(() -> registry.voted(open, Vote.PREPARED));
+        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+        assertThatIllegalStateException().isThrownBy(() -> registry.recordVote(open, Vote.PREPARED));
         assertThatIllegalStateException().isThrownBy(registry::openLocal);
         assertThatIllegalStateException().isThrownBy(registry::openCall);
     }
@@ -124,20 +124,20 @@ class BranchRegistryTest {
     @Test
     void aBranchEndsOnce() {
         BranchId branch = registry.openLocal();
-        registry.voted(branch, Vote.PREPARED);
+        registry.recordVote(branch, Vote.PREPARED);
 
-        assertThatIllegalStateException().isThrownBy(() -> registry.voted(branch, Vote.PREPARED));
-        assertThatIllegalStateException().isThrownBy(() -> registry.lost(branch, null, ""));
+        assertThatIllegalStateException().isThrownBy(() -> registry.recordVote(branch, Vote.PREPARED));
+        assertThatIllegalStateException().isThrownBy(() -> registry.recordLostCall(branch, null, ""));
     }
 
     @Test
     void responseCannotReportBranchesOfOtherCalls() {
-        registry.voted(registry.openLocal(), Vote.PREPARED);
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
         BranchId call = registry.openCall();
 
         for (String foreign : new String[] {"1", "20", "3"}) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> registry.answered(
+                    .isThrownBy(() -> registry.recordResponse(
                             call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
         }
     }
@@ -145,8 +145,8 @@ class BranchRegistryTest {
     @Test
     void participantReportsRollbackOnlyAsItsOwnRefusal() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        call.voted(call.openLocal(), Vote.PREPARED);
-        call.lost(call.openCall(), LEDGER, "no answer");
+        call.recordVote(call.openLocal(), Vote.PREPARED);
+        call.recordLostCall(call.openCall(), LEDGER, "no answer");
 
         assertThat(call.report().format())
                 .isEqualTo("\"4\";participant=\"bank\";vote=refused;cause=\"no answer\","
@@ -154,42 +154,42 @@ class BranchRegistryTest {
     }
 
     @Nested
-    class ACallThatFailed {
+    class FailedCall {
 
         @Test
         void isLeftOutOfTheCommitRegardlessOfItsVote() {
-            registry.voted(registry.openLocal(), Vote.PREPARED);
-            registry.failed(registry.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
+            registry.recordVote(registry.openLocal(), Vote.PREPARED);
+            registry.recordErrorResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
 
-            assertThat(registry.conclusion())
-                    .isEqualTo(new Conclusion.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
+            assertThat(registry.completionIntent())
+                    .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
         }
 
         @Test
         void isListedInAnAbort() {
-            registry.failed(
+            registry.recordErrorResponse(
                     registry.openCall(),
                     header("\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
             registry.setRollbackOnly("requested", "no");
 
-            assertThat(registry.conclusion())
-                    .isInstanceOfSatisfying(Conclusion.Abort.class, abort -> assertThat(abort.branches())
+            assertThat(registry.completionIntent())
+                    .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.branches())
                             .containsExactly(new BranchRequest("1", "ledger", null, null)));
         }
 
         @Test
         void isAbortedWhenThereIsNothingToCommit() {
-            registry.failed(registry.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
+            registry.recordErrorResponse(registry.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
 
-            assertThat(registry.conclusion())
-                    .isEqualTo(new Conclusion.Nothing(List.of(new BranchRequest("1", "ledger", null, null))));
+            assertThat(registry.completionIntent())
+                    .isEqualTo(new CompletionIntent.NothingToCommit(List.of(new BranchRequest("1", "ledger", null, null))));
         }
 
         @Test
         void isLeftOutOfAnIntermediateCallersSuccessReport() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.voted(call.openLocal(), Vote.PREPARED);
-            call.failed(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
+            call.recordVote(call.openLocal(), Vote.PREPARED);
+            call.recordErrorResponse(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
 
             assertThat(call.report().format())
                     .isEqualTo(
@@ -198,25 +198,25 @@ class BranchRegistryTest {
     }
 
     @Nested
-    class AFailureReports {
+    class FailureReport {
 
         private final BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
         @Test
         void omitsRolledBackBranchesAndListsTheRestAsRefused() {
-            call.voted(call.openLocal(), Vote.PREPARED);
-            call.answered(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
-            call.voted(call.openLocal(), Vote.READ_ONLY);
-            call.rolledBack(call.openLocal());
-            assertThat(call.prepared()).containsExactly(new BranchId("4"));
+            call.recordVote(call.openLocal(), Vote.PREPARED);
+            call.recordResponse(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
+            call.recordVote(call.openLocal(), Vote.READ_ONLY);
+            call.recordRollback(call.openLocal());
+            assertThat(call.preparedBranches()).containsExactly(new BranchId("4"));
 
-            assertThat(call.reportFailure(call.prepared()).format())
+            assertThat(call.reportFailure(call.preparedBranches()).format())
                     .isEqualTo("\"4.1\";participant=\"ledger\";vote=refused");
         }
 
         @Test
         void listsBranchesThatCouldNotBeRolledBack() {
-            call.voted(call.openLocal(), Vote.PREPARED);
+            call.recordVote(call.openLocal(), Vote.PREPARED);
             call.openLocal();
 
             assertThat(call.reportFailure(List.of()).format())
@@ -225,16 +225,16 @@ class BranchRegistryTest {
     }
 
     @Nested
-    class WorkThatWasRolledBack {
+    class RolledBackWork {
 
         private final LocalWork booking = new LocalWork("Rooms.book", false);
 
         @Test
         void failsTheCommitAndIsNamed() {
-            registry.voted(registry.openLocal(), Vote.PREPARED);
-            registry.rolledBack(registry.openLocal(), booking);
+            registry.recordVote(registry.openLocal(), Vote.PREPARED);
+            registry.recordRollback(registry.openLocal(), booking);
 
-            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("rolled-back");
                 assertThat(abort.cause().detail()).contains("branch 2 of bank", "Rooms.book", "@ToleratesRollback");
                 assertThat(abort.branches()).containsExactly(new BranchRequest("1", "bank", "prepared", null));
@@ -243,39 +243,39 @@ class BranchRegistryTest {
 
         @Test
         void isSupersededByARetryOfTheSameWork() {
-            registry.rolledBack(registry.openLocal(), booking);
-            registry.voted(registry.openLocal(), Vote.REFUSED, booking, "too late");
-            registry.voted(registry.openLocal(), Vote.PREPARED, booking, "");
+            registry.recordRollback(registry.openLocal(), booking);
+            registry.recordVote(registry.openLocal(), Vote.REFUSED, booking, "too late");
+            registry.recordVote(registry.openLocal(), Vote.PREPARED, booking, "");
 
-            assertThat(registry.conclusion())
-                    .isEqualTo(new Conclusion.Commit(List.of(new BranchRequest("3", "bank", "prepared", null))));
+            assertThat(registry.completionIntent())
+                    .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("3", "bank", "prepared", null))));
         }
 
         @Test
         void isNotSupersededByOtherWork() {
-            registry.rolledBack(registry.openLocal(), booking);
-            registry.voted(registry.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
+            registry.recordRollback(registry.openLocal(), booking);
+            registry.recordVote(registry.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
 
-            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
+            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
         }
 
         @Test
         void isNotSupersededByAnEarlierSuccessOrUnnamedWork() {
-            registry.voted(registry.openLocal(), Vote.PREPARED, booking, "");
-            registry.rolledBack(registry.openLocal(), booking);
+            registry.recordVote(registry.openLocal(), Vote.PREPARED, booking, "");
+            registry.recordRollback(registry.openLocal(), booking);
             BranchRegistry nameless = BranchRegistry.ofInitiator(BANK, false);
-            nameless.rolledBack(nameless.openLocal());
-            nameless.voted(nameless.openLocal(), Vote.PREPARED);
+            nameless.recordRollback(nameless.openLocal());
+            nameless.recordVote(nameless.openLocal(), Vote.PREPARED);
 
-            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
-            assertThat(nameless.conclusion()).isInstanceOf(Conclusion.Abort.class);
+            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThat(nameless.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
         }
 
         @Test
         void isReportedByAParticipantAsARefusalWithItsCause() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.rolledBack(call.openLocal(), booking);
-            call.note("java.lang.IllegalStateException: full");
+            call.recordRollback(call.openLocal(), booking);
+            call.recordProblem("java.lang.IllegalStateException: full");
 
             BranchesHeader reported = BranchesHeader.parse(call.report().format());
             assertThat(reported.branches()).singleElement().satisfies(entry -> {
@@ -283,7 +283,7 @@ class BranchRegistryTest {
                 assertThat(entry.cause()).contains("Rooms.book").contains("IllegalStateException: full");
             });
 
-            registry.answered(registry.openCall(), header(call.report().format().replace("\"4\"", "\"1\"")));
+            registry.recordResponse(registry.openCall(), header(call.report().format().replace("\"4\"", "\"1\"")));
             assertThat(registry.rollbackOnly()).hasValueSatisfying(cause -> assertThat(cause.detail())
                     .contains("branch 1 of bank refused: ", "full"));
         }
@@ -293,7 +293,7 @@ class BranchRegistryTest {
     void callLostAfterTheEndChangesNothing() {
         BranchId call = registry.openCall();
         registry.seal();
-        registry.lost(call, LEDGER, "late");
+        registry.recordLostCall(call, LEDGER, "late");
 
         assertThat(registry.rollbackOnly()).map(AbortCause::reason).contains("still-open");
     }
@@ -301,14 +301,14 @@ class BranchRegistryTest {
     @Test
     void limitsTheNumberOfBranches() {
         for (int i = 0; i < 64; i++) {
-            registry.voted(registry.openLocal(), Vote.PREPARED);
+            registry.recordVote(registry.openLocal(), Vote.PREPARED);
         }
-        registry.voted(registry.openLocal(), Vote.PREPARED);
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
 
         assertThatIllegalStateException()
                 .isThrownBy(registry::openLocal)
                 .withMessageContainingAll("64 branches", "ON_REQUEST");
-        assertThat(registry.fatalCause()).map(AbortCause::reason).contains("too-large");
-        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(registry.globalAbortCause()).map(AbortCause::reason).contains("too-large");
+        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
     }
 }

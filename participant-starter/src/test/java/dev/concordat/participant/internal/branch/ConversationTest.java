@@ -3,103 +3,103 @@ package dev.concordat.participant.internal.branch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.concordat.participant.internal.branch.Conversation.Admission;
-import dev.concordat.participant.internal.branch.Conversation.Asked;
-import dev.concordat.participant.internal.branch.Conversation.Worker;
+import dev.concordat.participant.internal.branch.Conversation.EntryResult;
+import dev.concordat.participant.internal.branch.Conversation.VoteAction;
+import dev.concordat.participant.internal.branch.Conversation.Call;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import org.junit.jupiter.api.Test;
 
 class ConversationTest {
 
-    private static final Worker INITIATOR = new Worker(null);
+    private static final Call INITIATOR = new Call(null);
 
     private final Conversation conversation = new Conversation();
 
-    private static Worker call(String branch) {
-        return new Worker(new BranchId(branch));
+    private static Call call(String branch) {
+        return new Call(new BranchId(branch));
     }
 
-    private void works(Worker worker) {
-        assertThat(conversation.enter(worker)).isEqualTo(new Admission.Entered());
-        conversation.leave(worker, true);
+    private void runCall(Call call) {
+        assertThat(conversation.enter(call)).isEqualTo(new EntryResult.Entered());
+        conversation.leave(call, true);
     }
 
     @Test
     void callsRunSequentially() {
-        assertThat(conversation.enter(call("1"))).isEqualTo(new Admission.Entered());
-        assertThat(conversation.enter(call("2"))).isEqualTo(new Admission.Wait());
+        assertThat(conversation.enter(call("1"))).isEqualTo(new EntryResult.Entered());
+        assertThat(conversation.enter(call("2"))).isEqualTo(new EntryResult.Wait());
 
         conversation.leave(call("1"), true);
 
-        assertThat(conversation.enter(call("2"))).isEqualTo(new Admission.Entered());
-        assertThat(conversation.isInside(call("1"))).isFalse();
-        assertThat(conversation.isInside(call("2"))).isTrue();
+        assertThat(conversation.enter(call("2"))).isEqualTo(new EntryResult.Entered());
+        assertThat(conversation.isActive(call("1"))).isFalse();
+        assertThat(conversation.isActive(call("2"))).isTrue();
     }
 
     @Test
     void nestedCallRunsInsideItsCaller() {
         conversation.enter(call("1"));
 
-        assertThat(conversation.enter(call("1.1.1"))).isEqualTo(new Admission.Entered());
+        assertThat(conversation.enter(call("1.1.1"))).isEqualTo(new EntryResult.Entered());
         assertThat(conversation.isInnermost(call("1"))).isFalse();
-        assertThat(conversation.enter(call("1.2.1"))).isEqualTo(new Admission.Wait());
+        assertThat(conversation.enter(call("1.2.1"))).isEqualTo(new EntryResult.Wait());
         conversation.leave(call("1.1.1"), true);
         assertThat(conversation.isInnermost(call("1"))).isTrue();
-        assertThat(conversation.enter(call("1.2.1"))).isEqualTo(new Admission.Entered());
+        assertThat(conversation.enter(call("1.2.1"))).isEqualTo(new EntryResult.Entered());
     }
 
     @Test
     void nameWithACommonPrefixIsNotNested() {
         conversation.enter(call("1"));
 
-        assertThat(conversation.enter(call("11"))).isEqualTo(new Admission.Wait());
+        assertThat(conversation.enter(call("11"))).isEqualTo(new EntryResult.Wait());
     }
 
     @Test
     void everyCallIsNestedInTheInitiator() {
         conversation.enter(INITIATOR);
 
-        assertThat(conversation.enter(call("2.1"))).isEqualTo(new Admission.Entered());
+        assertThat(conversation.enter(call("2.1"))).isEqualTo(new EntryResult.Entered());
         conversation.leave(call("2.1"), true);
-        assertThat(conversation.enter(INITIATOR)).isEqualTo(new Admission.Wait());
+        assertThat(conversation.enter(INITIATOR)).isEqualTo(new EntryResult.Wait());
     }
 
     @Test
     void initiatorWaitsForAnActiveCall() {
         conversation.enter(call("2"));
 
-        assertThat(conversation.enter(INITIATOR)).isEqualTo(new Admission.Wait());
+        assertThat(conversation.enter(INITIATOR)).isEqualTo(new EntryResult.Wait());
     }
 
     @Test
     void duplicateCallIsRejectedAndForcesARefusedVote() {
-        works(call("1"));
-        works(call("2"));
+        runCall(call("1"));
+        runCall(call("2"));
 
-        assertThat(conversation.enter(call("2"))).isEqualTo(new Admission.Refused("call 2 was delivered twice"));
+        assertThat(conversation.enter(call("2"))).isEqualTo(new EntryResult.Refused("call 2 was delivered twice"));
 
-        assertThat(conversation.enter(call("3"))).isInstanceOf(Admission.Refused.class);
-        assertThat(conversation.ask()).isEqualTo(new Asked.RollBack("call 2 was delivered twice"));
+        assertThat(conversation.enter(call("3"))).isInstanceOf(EntryResult.Refused.class);
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.RollBack("call 2 was delivered twice"));
     }
 
     @Test
     void undoneCallMayBeRetried() {
-        works(call("1"));
+        runCall(call("1"));
         conversation.enter(call("2"));
         conversation.leave(call("2"), false);
 
-        works(call("2"));
+        runCall(call("2"));
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
     }
 
     @Test
     void initiatorMayEnterRepeatedly() {
-        works(INITIATOR);
-        works(INITIATOR);
+        runCall(INITIATOR);
+        runCall(INITIATOR);
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
     }
 
     @Test
@@ -108,7 +108,7 @@ class ConversationTest {
         conversation.enter(call("1.1"));
         conversation.leave(call("1"), true);
 
-        assertThat(conversation.ask()).isInstanceOf(Asked.RollBack.class);
+        assertThat(conversation.requestVote()).isInstanceOf(VoteAction.RollBack.class);
     }
 
     @Test
@@ -118,53 +118,53 @@ class ConversationTest {
 
     @Test
     void noCallEntersAfterTheVoteRequest() {
-        works(call("1"));
+        runCall(call("1"));
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
 
-        assertThat(conversation.enter(call("2"))).isInstanceOf(Admission.Refused.class);
-        assertThat(conversation.over()).isNotNull();
+        assertThat(conversation.enter(call("2"))).isInstanceOf(EntryResult.Refused.class);
+        assertThat(conversation.endReason()).isNotNull();
     }
 
     @Test
     void voteRequestDuringAnActiveCallIsRefused() {
         conversation.enter(call("1"));
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.RollBack("a call was still running in it"));
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.RollBack("a call was still running in it"));
     }
 
     @Test
     void votesOnceAndRepeatsTheSameVote() {
-        works(call("1"));
-        conversation.ask();
-        conversation.voted(Vote.READ_ONLY);
+        runCall(call("1"));
+        conversation.requestVote();
+        conversation.recordVote(Vote.READ_ONLY);
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.Voted(Vote.READ_ONLY));
-        assertThatIllegalStateException().isThrownBy(() -> conversation.voted(Vote.PREPARED));
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Voted(Vote.READ_ONLY));
+        assertThatIllegalStateException().isThrownBy(() -> conversation.recordVote(Vote.PREPARED));
     }
 
     @Test
     void secondVoteRequestDuringPrepareDoesNotPrepareAgain() {
-        works(call("1"));
+        runCall(call("1"));
 
-        assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
-        assertThat(conversation.ask()).isInstanceOf(Asked.RollBack.class);
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
+        assertThat(conversation.requestVote()).isInstanceOf(VoteAction.RollBack.class);
     }
 
     @Test
     void endedConversationCannotVote() {
-        works(call("1"));
+        runCall(call("1"));
 
         assertThat(conversation.end("its time is up")).isTrue();
         assertThat(conversation.end("the instance stops")).isFalse();
-        assertThat(conversation.enter(call("2"))).isEqualTo(new Admission.Refused("its time is up"));
-        assertThat(conversation.ask()).isEqualTo(new Asked.RollBack("its time is up"));
+        assertThat(conversation.enter(call("2"))).isEqualTo(new EntryResult.Refused("its time is up"));
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.RollBack("its time is up"));
     }
 
     @Test
     void conversationCannotBeEndedAfterTheVoteRequest() {
-        works(call("1"));
-        conversation.ask();
+        runCall(call("1"));
+        conversation.requestVote();
 
         assertThat(conversation.end("its time is up")).isFalse();
     }

@@ -24,7 +24,7 @@ class HeldBranchesTest {
         return new BranchesHeader(List.of(Entry.held(new BranchId(branch), LEDGER, instance)));
     }
 
-    private static BranchRequest asked(String branch, String participant, String instance) {
+    private static BranchRequest request(String branch, String participant, String instance) {
         return new BranchRequest(branch, participant, null, null, instance);
     }
 
@@ -34,17 +34,17 @@ class HeldBranchesTest {
 
     @Test
     void heldBranchIsListedOnceInTheCommitWithoutAVote() {
-        registry.answered(registry.openCall(), held("1", "i-1"));
-        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
 
         assertThat(registry.rollbackOnly()).isEmpty();
-        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("1", "ledger", "i-1"))));
+        assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.Commit(List.of(request("1", "ledger", "i-1"))));
     }
 
     @Test
     void sameBranchHeldByTwoInstancesForcesAnAbort() {
-        registry.answered(registry.openCall(), held("1", "i-1"));
-        registry.answered(registry.openCall(), held("1", "i-2"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-2"));
 
         assertThat(cause().reason()).isEqualTo("held-twice");
         assertThat(cause().detail()).contains("i-1").contains("i-2");
@@ -52,69 +52,69 @@ class HeldBranchesTest {
 
     @Test
     void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
-        registry.failed(registry.openCall(), held("1", "i-1"));
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
 
         assertThat(registry.rollbackOnly()).isEmpty();
-        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(asked("1", "ledger", "i-1"))));
+        assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of(request("1", "ledger", "i-1"))));
     }
 
     @Test
     void heldBranchWithFailedWorkForcesAnAbortInEitherOrder() {
-        registry.answered(registry.openCall(), held("1", "i-1"));
-        registry.failed(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
         assertThat(cause().reason()).isEqualTo("held-with-failed-work");
 
         BranchRegistry other = BranchRegistry.ofInitiator(BANK, false);
-        other.failed(other.openCall(), held("1", "i-1"));
-        other.answered(other.openCall(), held("1", "i-1"));
+        other.recordErrorResponse(other.openCall(), held("1", "i-1"));
+        other.recordResponse(other.openCall(), held("1", "i-1"));
         assertThat(other.rollbackOnly().orElseThrow().reason()).isEqualTo("held-with-failed-work");
-        assertThat(other.toAbort()).containsExactly(asked("1", "ledger", "i-1"));
+        assertThat(other.branchesToAbort()).containsExactly(request("1", "ledger", "i-1"));
     }
 
     @Test
     void lostCallToAHoldingParticipantForcesAnAbort() {
         BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
-        tolerant.answered(tolerant.openCall(), held("1", "i-1"));
-        tolerant.lost(tolerant.openCall(), LEDGER, "no answer");
+        tolerant.recordResponse(tolerant.openCall(), held("1", "i-1"));
+        tolerant.recordLostCall(tolerant.openCall(), LEDGER, "no answer");
 
-        assertThat(tolerant.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+        assertThat(tolerant.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("lost-call");
-            assertThat(abort.mustBeTold()).isTrue();
+            assertThat(abort.requestRequired()).isTrue();
         });
     }
 
     @Test
     void abortIsSentForAHeldBranch() {
-        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
-        assertThat(registry.conclusion())
-                .isEqualTo(new Conclusion.Abort(
-                        new AbortCause("why", "because"), List.of(asked("1", "ledger", "i-1")), true));
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Abort(
+                        new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
     }
 
     @Test
     void abortIsSentForALeftOutHeldBranch() {
-        registry.failed(registry.openCall(), held("1", "i-1"));
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
-        assertThat(registry.conclusion())
-                .isEqualTo(new Conclusion.Abort(
-                        new AbortCause("why", "because"), List.of(asked("1", "ledger", "i-1")), true));
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Abort(
+                        new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
     }
 
     @Test
     void locallyHeldBranchIsReportedOnSuccessButNotOnError() {
         BranchRegistry good = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        good.joined(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
-        good.answered(good.openCall(), held("4.1", "i-2"));
+        good.recordJoin(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        good.recordResponse(good.openCall(), held("4.1", "i-2"));
         assertThat(good.report().branches())
                 .containsExactly(
                         Entry.held(new BranchId("4"), BANK, "i-1"), Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
 
         BranchRegistry bad = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        bad.joined(bad.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
-        bad.answered(bad.openCall(), held("4.1", "i-2"));
+        bad.recordJoin(bad.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        bad.recordResponse(bad.openCall(), held("4.1", "i-2"));
         assertThat(bad.reportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
     }
@@ -122,7 +122,7 @@ class HeldBranchesTest {
     @Test
     void leftOutHeldBranchIsAlsoReportedOnError() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        call.failed(call.openCall(), held("4.1", "i-2"));
+        call.recordErrorResponse(call.openCall(), held("4.1", "i-2"));
 
         assertThat(call.reportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
@@ -131,8 +131,8 @@ class HeldBranchesTest {
     @Test
     void branchHeldLocallyAndByAnotherInstanceForcesAnAbort() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), LEDGER);
-        call.answered(call.openCall(), held("4", "i-2"));
-        call.joined(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        call.recordResponse(call.openCall(), held("4", "i-2"));
+        call.recordJoin(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
 
         assertThat(call.rollbackOnly().orElseThrow().reason()).isEqualTo("held-twice");
     }
@@ -140,21 +140,21 @@ class HeldBranchesTest {
     @Test
     void joiningAHeldBranchSupersedesAnEarlierAttempt() {
         LocalWork work = new LocalWork("Notes.write", false);
-        registry.rolledBack(registry.openLocal(), work);
+        registry.recordRollback(registry.openLocal(), work);
         BranchId second = registry.openLocal();
 
-        registry.joined(second, second, "i-1", work);
+        registry.recordJoin(second, second, "i-1", work);
 
-        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("2", "bank", "i-1"))));
+        assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.Commit(List.of(request("2", "bank", "i-1"))));
     }
 
     @Test
     void joiningAHeldBranchEndsTheLocalTransaction() {
         BranchId local = registry.openLocal();
-        registry.joined(local, local, "i-1", LocalWork.UNKNOWN);
+        registry.recordJoin(local, local, "i-1", LocalWork.UNKNOWN);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> registry.voted(local, Vote.PREPARED))
+                .isThrownBy(() -> registry.recordVote(local, Vote.PREPARED))
                 .withMessageContaining("a second time");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the sequence of lookups and moves. {@link BranchMachineTest} covers the meaning of the evidence. */
+/** Tests the sequence of lookups and moves. {@link BranchStateMachineTest} covers the meaning of the evidence. */
 class PhaseTwoPlanTest {
 
     private static final String GID = "gid";
@@ -35,7 +35,7 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         plan.start();
 
-        assertThat(plan.found(null)).isEqualTo(new Step.FindFence());
+        assertThat(plan.onPreparedLookup(null)).isEqualTo(new Step.FindFence());
     }
 
     @Test
@@ -43,18 +43,18 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         plan.start();
 
-        assertThat(plan.found(GID)).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
+        assertThat(plan.onPreparedLookup(GID)).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
     }
 
     @Test
     void resultComesFromALookupAfterTheMove() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         plan.start();
-        plan.found(GID);
+        plan.onPreparedLookup(GID);
 
-        assertThat(plan.performed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
-        plan.found(null);
-        assertThat(answer(plan.fenced(FenceKind.WORK))).isEqualTo(CommitResult.DONE);
+        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
+        plan.onPreparedLookup(null);
+        assertThat(result(plan.onFenceLookup(FenceKind.WORK))).isEqualTo(CommitResult.DONE);
     }
 
     @Test
@@ -62,7 +62,7 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
 
         assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
-        assertThat(answer(plan.performed(Effect.DONE))).isEqualTo(CommitResult.DONE);
+        assertThat(result(plan.onPerformed(Effect.DONE))).isEqualTo(CommitResult.DONE);
     }
 
     @ParameterizedTest
@@ -71,29 +71,29 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
         plan.start();
 
-        assertThat(plan.performed(effect)).isEqualTo(new Step.FindPrepared());
-        plan.found(null);
-        assertThat(answer(plan.fenced(null))).isEqualTo(CommitResult.HAZARD);
+        assertThat(plan.onPerformed(effect)).isEqualTo(new Step.FindPrepared());
+        plan.onPreparedLookup(null);
+        assertThat(result(plan.onFenceLookup(null))).isEqualTo(CommitResult.HAZARD);
     }
 
     @Test
     void lostRaceIsFollowedByALookup() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
-        plan.found(GID);
+        plan.onPreparedLookup(GID);
 
-        assertThat(plan.performed(Effect.OVERTAKEN)).isEqualTo(new Step.FindPrepared());
-        plan.found(null);
-        assertThat(answer(plan.fenced(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
+        assertThat(plan.onPerformed(Effect.LOST_RACE)).isEqualTo(new Step.FindPrepared());
+        plan.onPreparedLookup(null);
+        assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
     }
 
     @Test
     void busyBranchIsLeftToTheOtherSession() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
-        plan.found(GID);
+        plan.onPreparedLookup(GID);
 
-        assertThat(plan.performed(Effect.BUSY)).isInstanceOf(Step.Busy.class);
+        assertThat(plan.onPerformed(Effect.BUSY)).isInstanceOf(Step.Busy.class);
     }
 
     @ParameterizedTest
@@ -102,8 +102,8 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(order, null);
         plan.start();
 
-        assertThat(plan.foundForeign("tenant", "app"))
-                .isInstanceOfSatisfying(Step.Busy.class, busy -> assertThat(busy.why())
+        assertThat(plan.onForeignOwner("tenant", "app"))
+                .isInstanceOfSatisfying(Step.Busy.class, busy -> assertThat(busy.reason())
                         .contains("prepared, owner tenant, this service is app")
                         .contains("GRANT tenant TO app"));
     }
@@ -112,12 +112,12 @@ class PhaseTwoPlanTest {
     void missingBranchGetsATombstoneBeforeTheAbortIsDone() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
-        plan.found(null);
+        plan.onPreparedLookup(null);
 
-        assertThat(plan.fenced(null)).isEqualTo(new Step.Perform(new BranchAction.LeaveTombstone(), ""));
-        plan.performed(Effect.DONE);
-        plan.found(null);
-        assertThat(answer(plan.fenced(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
+        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform(new BranchAction.WriteTombstone(), ""));
+        plan.onPerformed(Effect.DONE);
+        plan.onPreparedLookup(null);
+        assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
     }
 
     @Test
@@ -125,21 +125,21 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
 
         assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.RollBackPrepared(), GID));
-        assertThat(plan.performed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
-        plan.found(null);
-        assertThat(plan.fenced(null)).isEqualTo(new Step.Perform(new BranchAction.LeaveTombstone(), ""));
-        plan.performed(Effect.DONE);
-        plan.found(null);
-        assertThat(answer(plan.fenced(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
+        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
+        plan.onPreparedLookup(null);
+        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform(new BranchAction.WriteTombstone(), ""));
+        plan.onPerformed(Effect.DONE);
+        plan.onPreparedLookup(null);
+        assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
     }
 
     @Test
     void withdrawalNeverRollsBackALaterExecutionsBranch() {
         PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
         plan.start();
-        plan.performed(Effect.DONE);
+        plan.onPerformed(Effect.DONE);
 
-        assertThat(answer(plan.found("another"))).isEqualTo(AbortResult.DONE);
+        assertThat(result(plan.onPreparedLookup("another"))).isEqualTo(AbortResult.DONE);
     }
 
     @Test
@@ -147,7 +147,7 @@ class PhaseTwoPlanTest {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.PREPARE, null);
         plan.start();
 
-        assertThat(answer(plan.found(GID))).isEqualTo(Vote.PREPARED);
+        assertThat(result(plan.onPreparedLookup(GID))).isEqualTo(Vote.PREPARED);
     }
 
     @Test
@@ -156,15 +156,15 @@ class PhaseTwoPlanTest {
         Step step = plan.start();
         for (int move = 0; move < 4; move++) {
             assertThat(step).isEqualTo(new Step.FindPrepared());
-            plan.found(GID);
-            step = plan.performed(Effect.OVERTAKEN);
+            plan.onPreparedLookup(GID);
+            step = plan.onPerformed(Effect.LOST_RACE);
         }
 
         assertThat(step).isInstanceOf(Step.Busy.class);
     }
 
-    private static WireName answer(Step step) {
-        assertThat(step).isInstanceOf(Step.Answered.class);
-        return ((Step.Answered) step).answer().result();
+    private static WireName result(Step step) {
+        assertThat(step).isInstanceOf(Step.Done.class);
+        return ((Step.Done) step).result().result();
     }
 }

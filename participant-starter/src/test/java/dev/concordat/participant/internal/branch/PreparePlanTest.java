@@ -27,38 +27,38 @@ class PreparePlanTest {
 
     @Test
     void startsByCheckingForWrites() {
-        assertThat(plan.start()).isEqualTo(new Step.LookForWrites());
+        assertThat(plan.start()).isEqualTo(new Step.CheckForWrites());
     }
 
     @Test
     void readOnlyBranchCommitsAndVotesReadOnly() {
         plan.start();
 
-        assertThat(plan.looked(false, LEFT)).isEqualTo(new Step.CommitReadOnly());
-        assertThat(plan.committed()).isEqualTo(new Step.Voted(Vote.READ_ONLY, null));
+        assertThat(plan.onWriteCheck(false, LEFT)).isEqualTo(new Step.CommitReadOnly());
+        assertThat(plan.onCommitted()).isEqualTo(new Step.Voted(Vote.READ_ONLY, null));
     }
 
     @Test
     void readOnlyBranchMayEndAfterItsTimeout() {
         plan.start();
 
-        assertThat(plan.looked(false, Duration.ZERO)).isEqualTo(new Step.CommitReadOnly());
+        assertThat(plan.onWriteCheck(false, Duration.ZERO)).isEqualTo(new Step.CommitReadOnly());
     }
 
     @Test
     void writingBranchIsPreparedWithTheRemainingTimeInItsGid() {
         plan.start();
 
-        assertThat(plan.looked(true, LEFT)).isEqualTo(new Step.Prepare(GID));
-        assertThat(plan.prepared()).isEqualTo(new Step.Voted(Vote.PREPARED, GID));
+        assertThat(plan.onWriteCheck(true, LEFT)).isEqualTo(new Step.Prepare(GID));
+        assertThat(plan.onPrepared()).isEqualTo(new Step.Voted(Vote.PREPARED, GID));
     }
 
     @Test
     void writingBranchIsNotPreparedAfterItsTimeout() {
         plan.start();
 
-        assertThat(plan.looked(true, Duration.ZERO)).isEqualTo(new Step.RollBack(Cause.TIME_IS_UP));
-        assertThat(plan.rolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
+        assertThat(plan.onWriteCheck(true, Duration.ZERO)).isEqualTo(new Step.RollBack(Cause.TIMEOUT));
+        assertThat(plan.onRolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
     }
 
     @ParameterizedTest
@@ -66,61 +66,61 @@ class PreparePlanTest {
     void failedWriteCheckIsARefusal(boolean mayHaveHappened) {
         plan.start();
 
-        assertThat(plan.failed(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
+        assertThat(plan.onFailure(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void failedCommitOfAReadOnlyBranchIsARefusal(boolean mayHaveHappened) {
         plan.start();
-        plan.looked(false, LEFT);
+        plan.onWriteCheck(false, LEFT);
 
-        assertThat(plan.failed(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
+        assertThat(plan.onFailure(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
     }
 
     @Test
     void aPrepareThatCertainlyFailedIsARefusal() {
         plan.start();
-        plan.looked(true, LEFT);
+        plan.onWriteCheck(true, LEFT);
 
-        assertThat(plan.failed(false)).isEqualTo(new Step.RollBack(Cause.FAILURE));
-        assertThat(plan.rolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
+        assertThat(plan.onFailure(false)).isEqualTo(new Step.RollBack(Cause.FAILURE));
+        assertThat(plan.onRolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
     }
 
     @Test
     void lostPrepareResponseIsFollowedByALookup() {
         plan.start();
-        plan.looked(true, LEFT);
+        plan.onWriteCheck(true, LEFT);
 
-        assertThat(plan.failed(true)).isEqualTo(new Step.FindPrepared(GID));
+        assertThat(plan.onFailure(true)).isEqualTo(new Step.FindPrepared(GID));
     }
 
     @Test
     void lostResponseIsAYesVoteIfTheBranchIsPrepared() {
         plan.start();
-        plan.looked(true, LEFT);
-        plan.failed(true);
+        plan.onWriteCheck(true, LEFT);
+        plan.onFailure(true);
 
-        assertThat(plan.found(true)).isEqualTo(new Step.Voted(Vote.PREPARED, GID));
+        assertThat(plan.onPreparedLookup(true)).isEqualTo(new Step.Voted(Vote.PREPARED, GID));
     }
 
     @Test
     void lostResponseIsARefusalIfNothingIsPrepared() {
         plan.start();
-        plan.looked(true, LEFT);
-        plan.failed(true);
+        plan.onWriteCheck(true, LEFT);
+        plan.onFailure(true);
 
-        assertThat(plan.found(false)).isEqualTo(new Step.RollBack(Cause.FAILURE));
-        assertThat(plan.rolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
+        assertThat(plan.onPreparedLookup(false)).isEqualTo(new Step.RollBack(Cause.FAILURE));
+        assertThat(plan.onRolledBack()).isEqualTo(new Step.Voted(Vote.REFUSED, null));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void failedLookupIsARefusal(boolean mayHaveHappened) {
         plan.start();
-        plan.looked(true, LEFT);
-        plan.failed(true);
+        plan.onWriteCheck(true, LEFT);
+        plan.onFailure(true);
 
-        assertThat(plan.failed(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
+        assertThat(plan.onFailure(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.RecoveryPlan.Bounds;
+import dev.concordat.participant.internal.branch.RecoveryPlan.Limits;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
-import dev.concordat.participant.internal.branch.RecoveryPlan.Waiting;
+import dev.concordat.participant.internal.branch.RecoveryPlan.WaitingBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
@@ -28,46 +28,46 @@ class RecoveryPlanTest {
     private static final long NANOS = -5;
     private static final ParticipantName SELF = new ParticipantName("bank-a");
 
-    private final WaitingSince since = new WaitingSince();
+    private final InDoubtAges since = new InDoubtAges();
 
     private static BranchKey key(int branch) {
         return new BranchKey(ID, new BranchId(Integer.toString(branch)));
     }
 
-    private static Waiting waiting(int branch, long seconds) {
-        return new Waiting(key(branch), Duration.ofSeconds(seconds), TIMEOUT);
+    private static WaitingBranch waiting(int branch, long seconds) {
+        return new WaitingBranch(key(branch), Duration.ofSeconds(seconds), TIMEOUT);
     }
 
-    private static Step ask(Integer... branches) {
-        return new Step.Ask(List.of(branches).stream()
+    private static Step inquire(Integer... branches) {
+        return new Step.Inquire(List.of(branches).stream()
                 .map(branch -> new Inquiry(ID.value(), Integer.toString(branch), null, SELF.value()))
                 .toList());
     }
 
-    private static BranchOutcome told(int branch, String outcome) {
+    private static BranchOutcome outcome(int branch, String outcome) {
         return new BranchOutcome(ID.value(), Integer.toString(branch), outcome);
     }
 
-    private RecoveryPlan plan(int mostInquiries, Waiting... found) {
+    private RecoveryPlan plan(int maxInquiries, WaitingBranch... found) {
         return new RecoveryPlan(
-                SELF, OwningCluster.STANDARD, List.of(found), since, NANOS, new Bounds(GRACE, mostInquiries));
+                SELF, OwningCluster.STANDARD, List.of(found), since, NANOS, new Limits(GRACE, maxInquiries));
     }
 
     @Test
     void sendsNoInquiryWithoutAnInDoubtBranch() {
-        assertThat(plan(9).start()).isEqualTo(new Step.Over());
+        assertThat(plan(9).start()).isEqualTo(new Step.Done());
     }
 
     @Test
     void sendsNoInquiryForYoungBranches() {
-        assertThat(plan(9, waiting(1, 1), waiting(2, 2), waiting(3, 1)).start()).isEqualTo(ask(2));
+        assertThat(plan(9, waiting(1, 1), waiting(2, 2), waiting(3, 1)).start()).isEqualTo(inquire(2));
     }
 
     @Test
     void observedAgeOverridesALowerDatabaseAge() {
-        since.look(List.of(key(1)), NANOS - GRACE.toNanos());
+        since.update(List.of(key(1)), NANOS - GRACE.toNanos());
 
-        assertThat(plan(9, waiting(1, 0)).start()).isEqualTo(ask(1));
+        assertThat(plan(9, waiting(1, 0)).start()).isEqualTo(inquire(1));
     }
 
     @Test
@@ -80,14 +80,14 @@ class RecoveryPlanTest {
     @Test
     void inquiryMarksATimedOutBranchAsExpired() {
         assertThat(plan(9, waiting(1, 10), waiting(2, 11)).start())
-                .isEqualTo(new Step.Ask(List.of(
+                .isEqualTo(new Step.Inquire(List.of(
                         new Inquiry(ID.value(), "1", null, SELF.value()),
                         new Inquiry(ID.value(), "2", Boolean.TRUE, SELF.value()))));
     }
 
     @Test
     void inquiryNamesTheParticipant() {
-        assertThat(((Step.Ask) plan(9, waiting(1, 5)).start()).inquiries())
+        assertThat(((Step.Inquire) plan(9, waiting(1, 5)).start()).inquiries())
                 .singleElement()
                 .satisfies(inquiry -> assertThat(inquiry.participant()).isEqualTo("bank-a"));
     }
@@ -96,9 +96,9 @@ class RecoveryPlanTest {
     void inquiriesAreSentInSequentialBatchesOfLimitedSize() {
         RecoveryPlan plan = plan(2, waiting(1, 5), waiting(2, 4), waiting(3, 3));
 
-        assertThat(plan.start()).isEqualTo(ask(1, 2));
-        assertThat(plan.answered(List.of())).isEqualTo(ask(3));
-        assertThat(plan.answered(List.of())).isEqualTo(new Step.Over());
+        assertThat(plan.start()).isEqualTo(inquire(1, 2));
+        assertThat(plan.onResponse(List.of())).isEqualTo(inquire(3));
+        assertThat(plan.onResponse(List.of())).isEqualTo(new Step.Done());
     }
 
     @Test
@@ -106,8 +106,8 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(1, waiting(1, 5), waiting(2, 11));
         plan.start();
 
-        assertThat(plan.unanswered()).isInstanceOf(Step.Ask.class);
-        assertThat(plan.unanswered()).isEqualTo(new Step.Over());
+        assertThat(plan.onNoResponse()).isInstanceOf(Step.Inquire.class);
+        assertThat(plan.onNoResponse()).isEqualTo(new Step.Done());
     }
 
     @Test
@@ -115,10 +115,10 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(3, waiting(1, 5), waiting(2, 5), waiting(3, 5), waiting(4, 5));
         plan.start();
 
-        assertThat(plan.answered(List.of(told(1, "abort"), told(2, "commit"), told(3, "abort"))))
-                .isEqualTo(new Step.CarryOut(Order.COMMIT, List.of(key(2))));
-        assertThat(plan.carriedOut()).isEqualTo(new Step.CarryOut(Order.ABORT, List.of(key(1), key(3))));
-        assertThat(plan.carriedOut()).isEqualTo(ask(4));
+        assertThat(plan.onResponse(List.of(outcome(1, "abort"), outcome(2, "commit"), outcome(3, "abort"))))
+                .isEqualTo(new Step.Execute(Order.COMMIT, List.of(key(2))));
+        assertThat(plan.onExecuted()).isEqualTo(new Step.Execute(Order.ABORT, List.of(key(1), key(3))));
+        assertThat(plan.onExecuted()).isEqualTo(inquire(4));
     }
 
     @Test
@@ -126,8 +126,8 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(9, waiting(1, 5), waiting(2, 11));
         plan.start();
 
-        assertThat(plan.answered(List.of(told(1, "pending"), told(2, "pending"))))
-                .isEqualTo(new Step.Over());
+        assertThat(plan.onResponse(List.of(outcome(1, "pending"), outcome(2, "pending"))))
+                .isEqualTo(new Step.Done());
     }
 
     @Test
@@ -135,7 +135,7 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(1, waiting(1, 5), waiting(2, 5));
         plan.start();
 
-        assertThat(plan.answered(List.of(told(2, "abort"), told(7, "commit")))).isEqualTo(ask(2));
+        assertThat(plan.onResponse(List.of(outcome(2, "abort"), outcome(7, "commit")))).isEqualTo(inquire(2));
     }
 
     @Test
@@ -143,8 +143,8 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(9, waiting(1, 5));
         plan.start();
 
-        assertThat(plan.answered(List.of(told(1, "commit"), told(1, "commit"))))
-                .isEqualTo(new Step.CarryOut(Order.COMMIT, List.of(key(1))));
+        assertThat(plan.onResponse(List.of(outcome(1, "commit"), outcome(1, "commit"))))
+                .isEqualTo(new Step.Execute(Order.COMMIT, List.of(key(1))));
     }
 
     @ParameterizedTest
@@ -153,8 +153,8 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(9, waiting(1, 5), waiting(2, 5));
         plan.start();
 
-        assertThatThrownBy(() -> plan.answered(List.of(told(1, "commit"), told(2, word))))
+        assertThatThrownBy(() -> plan.onResponse(List.of(outcome(1, "commit"), outcome(2, word))))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThat(plan.carriedOut()).isEqualTo(new Step.Over());
+        assertThat(plan.onExecuted()).isEqualTo(new Step.Done());
     }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 class SlotClaimsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final Duration USUALLY = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TYPICAL_DURATION = Duration.ofSeconds(30);
 
     private long now = 1;
-    private final SlotClaims claims = new SlotClaims(2, PATIENCE);
+    private final SlotClaims claims = new SlotClaims(2, TIMEOUT);
 
     private static String gid(String participant, int number) {
         return "concordat:c:T:" + number + ":" + participant + ":30000";
@@ -25,25 +25,25 @@ class SlotClaimsTest {
         return IntStream.range(0, count).mapToObj(i -> gid(participant, i)).toList();
     }
 
-    private void look(int slots, List<String> gids) {
-        assertThat(claims.lookBegins()).isTrue();
-        claims.looked(slots, gids);
+    private void scan(int slots, List<String> gids) {
+        assertThat(claims.tryBeginScan()).isTrue();
+        claims.onScan(slots, gids);
     }
 
     /** Begins as many branches as are admitted, and returns their number. */
     private int begin(int before) {
         int begun = 0;
         while (claims.mayBegin(before) && begun < 1_000) {
-            claims.begins();
+            claims.claim();
             begun++;
         }
         return begun;
     }
 
     private void prepare(String gid) {
-        claims.begins();
-        claims.prepares(gid);
-        claims.isPrepared(gid, now);
+        claims.claim();
+        claims.markPreparing(gid);
+        claims.markPrepared(gid, now);
     }
 
     @Test
@@ -53,13 +53,13 @@ class SlotClaimsTest {
 
     @Test
     void aServerWithoutSlotsAdmitsNothing() {
-        look(0, List.of());
+        scan(0, List.of());
         assertThat(claims.mayBegin(9)).isFalse();
     }
 
     @Test
     void laterBranchesGetSlotsThatFirstBranchesDoNot() {
-        look(64, List.of());
+        scan(64, List.of());
         assertThat(begin(0)).isEqualTo(64 - 2 - 16);
         assertThat(begin(1)).isEqualTo(16 - 4);
         assertThat(begin(2)).isEqualTo(4 - 1);
@@ -69,21 +69,21 @@ class SlotClaimsTest {
 
     @Test
     void slotsHeldByOthersAreNotClaimed() {
-        look(64, of("other", 10));
+        scan(64, of("other", 10));
         assertThat(begin(0)).isEqualTo(64 - 2 - 16 - 10);
     }
 
     /** Otherwise a service that starts while another one holds all slots would never get one that becomes free. */
     @Test
     void lateServiceGetsAnEqualShareAsTheOtherYields() {
-        int room = 64 - 2 - 16;
+        int capacity = 64 - 2 - 16;
         List<String> own = new ArrayList<>();
         List<Integer> held = new ArrayList<>();
         while (held.size() < 4) {
             // The other service leaves the slots that it sees prepared alone, as in slotsHeldByOthersAreNotClaimed.
-            look(
+            scan(
                     64,
-                    Stream.concat(own.stream(), of("other", room - own.size()).stream())
+                    Stream.concat(own.stream(), of("other", capacity - own.size()).stream())
                             .toList());
             while (claims.mayBegin(0)) {
                 own.add(gid("own", own.size()));
@@ -91,19 +91,19 @@ class SlotClaimsTest {
             }
             held.add(own.size());
         }
-        assertThat(held).containsExactly(8, 16, room / 2, room / 2);
+        assertThat(held).containsExactly(8, 16, capacity / 2, capacity / 2);
     }
 
     @Test
     void laterBranchesGetSlotsEvenIfOthersDoNotYield() {
-        look(64, of("other", 64 - 2 - 16));
+        scan(64, of("other", 64 - 2 - 16));
         assertThat(begin(0)).isEqualTo(16 / 2);
         assertThat(begin(1)).isPositive();
     }
 
     @Test
     void firstBranchesGetHalfOfTheRestIfOthersHoldNearlyAll() {
-        look(200, of("in-doubt", 180));
+        scan(200, of("in-doubt", 180));
         assertThat(begin(0)).isEqualTo((200 - 2 - 180) / 2);
     }
 
@@ -113,155 +113,155 @@ class SlotClaimsTest {
      */
     @Test
     void instancesOfOneServiceShareByTheirNumber() {
-        look(64, List.of());
+        scan(64, List.of());
         for (int i = 0; i < 10; i++) {
             prepare(gid("own", i));
-            claims.ended(gid("own", i), true, now);
-            of("own", 5).forEach(gid -> claims.ended("another's " + gid, true, now));
+            claims.onCompleted(gid("own", i), true, now);
+            of("own", 5).forEach(gid -> claims.onCompleted("another's " + gid, true, now));
         }
-        look(64, of("own", 40));
+        scan(64, of("own", 40));
         assertThat(begin(0)).isEqualTo((64 - 2 - 16) / 6);
     }
 
     @Test
     void eachServiceMayTryOneSlotIfServicesOutnumberSlots() {
-        look(4, IntStream.range(0, 4).mapToObj(i -> gid("s" + i, i)).toList());
-        claims.ended(gid("s1", 1), true, now);
+        scan(4, IntStream.range(0, 4).mapToObj(i -> gid("s" + i, i)).toList());
+        claims.onCompleted(gid("s1", 1), true, now);
         assertThat(begin(0)).isEqualTo(1);
     }
 
     @Test
     void finishedBranchFreesItsSlotImmediately() {
-        look(4, List.of());
+        scan(4, List.of());
         prepare("a");
         prepare("b");
         assertThat(claims.mayBegin(9)).isFalse();
 
-        claims.ended("a", true, now);
+        claims.onCompleted("a", true, now);
         assertThat(claims.mayBegin(9)).isTrue();
 
-        claims.begins();
+        claims.claim();
         assertThat(claims.mayBegin(9)).isFalse();
-        claims.endsUnprepared();
+        claims.releaseUnprepared();
         assertThat(claims.mayBegin(9)).isTrue();
     }
 
     @Test
     void prepareThatFindsNoSlotOverridesTheLastCheck() {
-        look(64, List.of());
+        scan(64, List.of());
         prepare("a");
-        claims.begins();
-        claims.prepares("b");
-        claims.foundNone("b");
-        claims.endsUnprepared();
+        claims.claim();
+        claims.markPreparing("b");
+        claims.onSlotsExhausted("b");
+        claims.releaseUnprepared();
 
         assertThat(claims.mayBegin(9)).isFalse();
 
-        claims.ended("a", true, now);
+        claims.onCompleted("a", true, now);
         assertThat(claims.mayBegin(9)).as("a slot is free again").isTrue();
-        claims.begins();
-        claims.prepares("c");
-        claims.foundNone("c");
-        claims.endsUnprepared();
-        look(64, of("other", 1));
+        claims.claim();
+        claims.markPreparing("c");
+        claims.onSlotsExhausted("c");
+        claims.releaseUnprepared();
+        scan(64, of("other", 1));
         assertThat(begin(0)).as("others may come back").isEqualTo((64 - 2 - 16) / 2);
     }
 
     @Test
     void ownBranchesAreNotCountedTwice() {
-        look(64, List.of());
-        claims.begins();
-        claims.prepares("under way");
+        scan(64, List.of());
+        claims.claim();
+        claims.markPreparing("under way");
         prepare("prepared");
-        assertThat(claims.lookBegins()).isTrue();
+        assertThat(claims.tryBeginScan()).isTrue();
         prepare("too young to be seen");
-        claims.ended("prepared", true, now);
-        claims.looked(64, List.of("under way", "prepared"));
+        claims.onCompleted("prepared", true, now);
+        claims.onScan(64, List.of("under way", "prepared"));
 
         assertThat(begin(0)).isEqualTo(64 - 2 - 16 - 2);
     }
 
     @Test
     void branchFinishedByAnotherInstanceIsForgotten() {
-        look(64, List.of());
+        scan(64, List.of());
         prepare("a");
-        look(64, List.of());
+        scan(64, List.of());
         assertThat(begin(0)).isEqualTo(64 - 2 - 16);
     }
 
     @Test
     void decisionMayArriveBeforeThePrepareResponse() {
-        look(64, List.of());
-        claims.begins();
-        claims.prepares("a");
-        claims.ended("a", true, now);
-        claims.isPrepared("a", now);
+        scan(64, List.of());
+        claims.claim();
+        claims.markPreparing("a");
+        claims.onCompleted("a", true, now);
+        claims.markPrepared("a", now);
         assertThat(begin(0)).isEqualTo(64 - 2 - 16);
     }
 
     @Test
     void serverIsQuietWhileNoSlotIsHeld() {
-        assertThat(claims.isQuiet()).as("before the first look").isFalse();
-        look(64, List.of());
-        assertThat(claims.isQuiet()).as("nothing is there").isTrue();
+        assertThat(claims.isIdle()).as("before the first look").isFalse();
+        scan(64, List.of());
+        assertThat(claims.isIdle()).as("nothing is there").isTrue();
 
-        claims.begins();
-        assertThat(claims.isQuiet()).as("a branch works").isFalse();
-        claims.endsUnprepared();
+        claims.claim();
+        assertThat(claims.isIdle()).as("a branch works").isFalse();
+        claims.releaseUnprepared();
         prepare(gid("self", 1));
-        assertThat(claims.isQuiet()).as("it is prepared").isFalse();
-        claims.ended(gid("self", 1), true, now);
-        assertThat(claims.isQuiet()).as("it has ended").isTrue();
+        assertThat(claims.isIdle()).as("it is prepared").isFalse();
+        claims.onCompleted(gid("self", 1), true, now);
+        assertThat(claims.isIdle()).as("it has ended").isTrue();
 
-        look(64, of("other", 1));
-        assertThat(claims.isQuiet()).as("somebody else is there").isFalse();
+        scan(64, of("other", 1));
+        assertThat(claims.isIdle()).as("somebody else is there").isFalse();
     }
 
     @Test
     void onlyOneCheckRunsAtATime() {
-        assertThat(claims.lookBegins()).isTrue();
-        assertThat(claims.lookBegins()).isFalse();
-        claims.lookFailed();
-        assertThat(claims.lookBegins()).isTrue();
+        assertThat(claims.tryBeginScan()).isTrue();
+        assertThat(claims.tryBeginScan()).isFalse();
+        claims.endScan();
+        assertThat(claims.tryBeginScan()).isTrue();
     }
 
     /** Prepares one branch and commits it after {@code taken}. */
     private void commit(Duration taken) {
         prepare("committed");
         now += taken.toNanos();
-        claims.ended("committed", true, now);
+        claims.onCompleted("committed", true, now);
     }
 
     @Test
     void decisionTimeoutShrinksWhileSlotsAreLow() {
-        look(4, List.of());
+        scan(4, List.of());
         commit(Duration.ofMillis(20));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TYPICAL_DURATION);
         begin(9);
-        assertThat(claims.timeout(USUALLY)).isEqualTo(PATIENCE);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TIMEOUT);
         assertThat(claims.timeout(Duration.ofSeconds(1))).isEqualTo(Duration.ofSeconds(1));
 
-        look(4, List.of());
-        assertThat(claims.isShort()).as("a moment ago somebody was refused").isTrue();
-        look(4, List.of());
-        assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
+        scan(4, List.of());
+        assertThat(claims.isScarce()).as("a moment ago somebody was refused").isTrue();
+        scan(4, List.of());
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TYPICAL_DURATION);
     }
 
     @Test
     void slowCommitsExtendTheDecisionTimeout() {
-        look(4, List.of());
+        scan(4, List.of());
         begin(9);
         commit(Duration.ofSeconds(3));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(Duration.ofSeconds(12));
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(Duration.ofSeconds(12));
         commit(Duration.ofSeconds(20));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TYPICAL_DURATION);
     }
 
     /** Prepares one branch and aborts it because no decision arrived within {@code taken}. */
     private void lose(Duration taken) {
         prepare("lost");
         now += taken.toNanos();
-        claims.ended("lost", false, now);
+        claims.onCompleted("lost", false, now);
     }
 
     /**
@@ -269,19 +269,19 @@ class SlotClaimsTest {
      */
     @Test
     void decisionTimeoutGrowsWithEachExpiryUntilTheNextCommit() {
-        look(4, List.of());
+        scan(4, List.of());
         begin(9);
-        assertThat(claims.timeout(USUALLY)).isEqualTo(PATIENCE);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TIMEOUT);
         lose(Duration.ofSeconds(6));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(Duration.ofSeconds(12));
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(Duration.ofSeconds(12));
         lose(Duration.ofSeconds(1));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(Duration.ofSeconds(12));
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(Duration.ofSeconds(12));
         lose(Duration.ofSeconds(16));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TYPICAL_DURATION);
 
         commit(Duration.ofMillis(20));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(PATIENCE);
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(TIMEOUT);
         lose(Duration.ofSeconds(6));
-        assertThat(claims.timeout(USUALLY)).isEqualTo(Duration.ofSeconds(12));
+        assertThat(claims.timeout(TYPICAL_DURATION)).isEqualTo(Duration.ofSeconds(12));
     }
 }

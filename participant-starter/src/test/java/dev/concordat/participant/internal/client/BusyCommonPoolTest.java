@@ -34,19 +34,19 @@ class BusyCommonPoolTest {
     /** More tasks than the pool has threads, including those that it may have added for earlier tests. */
     private static final int TASKS = 1_000;
 
-    private final Semaphore over = new Semaphore(0);
+    private final Semaphore finished = new Semaphore(0);
 
     @BeforeEach
-    void allOfItsThreadsWait() {
+    void blockCommonPool() {
         for (int i = 0; i < TASKS; i++) {
-            ForkJoinPool.commonPool().execute(over::acquireUninterruptibly);
+            ForkJoinPool.commonPool().execute(finished::acquireUninterruptibly);
         }
-        await().until(() -> over.getQueueLength() >= ForkJoinPool.getCommonPoolParallelism());
+        await().until(() -> finished.getQueueLength() >= ForkJoinPool.getCommonPoolParallelism());
     }
 
     @AfterEach
-    void theyGoOn() {
-        over.release(TASKS);
+    void releaseCommonPool() {
+        finished.release(TASKS);
     }
 
     @Test
@@ -70,14 +70,14 @@ class BusyCommonPoolTest {
     void commitIsNotBlockedByAHangingRequest() {
         AtomicInteger sent = new AtomicInteger();
         CommitGroups groups = new CommitGroups(
-                System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::later);
-        CommitGroups.Alone hangs = new CommitGroups.Alone(1, BUDGET, () -> {
+                System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::schedule);
+        CommitGroups.SingleRequest hangs = new CommitGroups.SingleRequest(1, BUDGET, () -> {
             sent.incrementAndGet();
             return new CompletableFuture<RequestResult>();
         });
 
         for (int i = 0; i < 2; i++) {
-            var unused = groups.ask(new GroupedCommit(TRANSACTION.value(), List.of(), null), hangs);
+            var unused = groups.submit(new GroupedCommit(TRANSACTION.value(), List.of(), null), hangs);
         }
 
         await().atMost(BUDGET).until(() -> sent.get() == 2);

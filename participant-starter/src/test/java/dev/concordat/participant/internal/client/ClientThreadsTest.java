@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientThreadsTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final ClientThreads threads = new ClientThreads();
 
@@ -26,11 +26,11 @@ class ClientThreadsTest {
                 ended.complete(true);
             }
         });
-        assertThat(begun).succeedsWithin(BOUND);
+        assertThat(begun).succeedsWithin(LIMIT);
 
         call.cancel(true);
 
-        assertThat(ended).succeedsWithin(BOUND);
+        assertThat(ended).succeedsWithin(LIMIT);
     }
 
     @Test
@@ -41,7 +41,7 @@ class ClientThreadsTest {
             throw thrown;
         });
 
-        assertThat(call).failsWithin(BOUND).withThrowableThat().havingCause().isSameAs(thrown);
+        assertThat(call).failsWithin(LIMIT).withThrowableThat().havingCause().isSameAs(thrown);
     }
 
     @Test
@@ -53,7 +53,7 @@ class ClientThreadsTest {
                 () -> ofTheCaller.get() == null && Thread.currentThread().isDaemon());
         ofTheCaller.remove();
 
-        assertThat(isPlain).succeedsWithin(BOUND).isEqualTo(true);
+        assertThat(isPlain).succeedsWithin(LIMIT).isEqualTo(true);
     }
 
     @Test
@@ -63,9 +63,9 @@ class ClientThreadsTest {
         });
         CompletableFuture<Boolean> ran = new CompletableFuture<>();
 
-        none.later(() -> ran.complete(true), 1);
+        none.schedule(() -> ran.complete(true), 1);
 
         assertThat(none.call(() -> true)).isCompletedExceptionally();
-        assertThat(ran).succeedsWithin(BOUND);
+        assertThat(ran).succeedsWithin(LIMIT);
     }
 }

@@ -52,7 +52,7 @@ class ClusterCheckTest {
                 .map(member -> "{\"node\":\"%s\",\"url\":\"%s\",\"role\":\"%s\"}"
                         .formatted(member[0], member[1], member[0].equals("s") ? "standby" : "follower"))
                 .collect(Collectors.joining(","));
-        return new RequestResult.Answered(200, """
+        return new RequestResult.Responded(200, """
                 {"node":"%s","leader":"%s","term":%s,"members":[%s],"log":{"lastIndex":%5$s,"commitIndex":%5$s}}
                 """.formatted(words[0], words[1], words[2], members, words[3]));
     }

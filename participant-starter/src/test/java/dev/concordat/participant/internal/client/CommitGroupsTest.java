@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.internal.request.GroupPlan;
+import dev.concordat.participant.internal.request.CommitBatchPlan;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.GroupedCommit;
@@ -27,12 +27,12 @@ class CommitGroupsTest {
     private static final String REFUSED = "{\"type\":\"urn:concordat:problem:not-found\"}";
 
     /** A request that the node received: its transactions, and the pending response. */
-    private record Sent(String path, List<String> transactions, CompletableFuture<RequestResult> answer) {}
+    private record SentRequest(String path, List<String> transactions, CompletableFuture<RequestResult> response) {}
 
-    private final List<Sent> sent = new ArrayList<>();
+    private final List<SentRequest> sent = new ArrayList<>();
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
-    private final List<Runnable> later = new ArrayList<>();
-    private final CommitGroups groups = new CommitGroups(now::get, this::post, (task, delay) -> later.add(task));
+    private final List<Runnable> scheduled = new ArrayList<>();
+    private final CommitGroups groups = new CommitGroups(now::get, this::post, (task, delay) -> scheduled.add(task));
 
     private CompletableFuture<RequestResult> post(String path, String body, Duration timeout) {
         List<String> transactions = JsonMapper.shared()
@@ -45,65 +45,65 @@ class CommitGroupsTest {
     }
 
     /** Advances the clock and runs the scheduled checks. */
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         now.addAndGet(time.toNanos());
-        List<Runnable> due = List.copyOf(later);
-        later.clear();
+        List<Runnable> due = List.copyOf(scheduled);
+        scheduled.clear();
         due.forEach(Runnable::run);
     }
 
     private CompletableFuture<RequestResult> sent(String path, List<String> transactions) {
-        CompletableFuture<RequestResult> answer = new CompletableFuture<>();
-        sent.add(new Sent(path, transactions, answer));
-        return answer;
+        CompletableFuture<RequestResult> response = new CompletableFuture<>();
+        sent.add(new SentRequest(path, transactions, response));
+        return response;
     }
 
-    private CompletableFuture<RequestResult> ask(String transaction) {
-        return ask(transaction, 100);
+    private CompletableFuture<RequestResult> submit(String transaction) {
+        return submit(transaction, 100);
     }
 
-    private CompletableFuture<RequestResult> ask(String transaction, int length) {
+    private CompletableFuture<RequestResult> submit(String transaction, int length) {
         GroupedCommit commit =
                 new GroupedCommit(transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null);
-        return groups.ask(commit, new CommitGroups.Alone(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
+        return groups.submit(commit, new CommitGroups.SingleRequest(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
     }
 
-    private List<CompletableFuture<RequestResult>> ask(int from, int to) {
-        return IntStream.range(from, to).mapToObj(i -> ask("t" + i)).toList();
+    private List<CompletableFuture<RequestResult>> submit(int from, int to) {
+        return IntStream.range(from, to).mapToObj(i -> submit("t" + i)).toList();
     }
 
-    private Sent last() {
+    private SentRequest last() {
         return sent.get(sent.size() - 1);
     }
 
     private static RequestResult committed() {
-        return new RequestResult.Answered(200, "{\"status\":\"committing\"}");
+        return new RequestResult.Responded(200, "{\"status\":\"committing\"}");
     }
 
-    private static RequestResult answers(String... each) {
-        return new RequestResult.Answered(200, "{\"answers\":[" + String.join(",", each) + "]}");
+    private static RequestResult responses(String... each) {
+        return new RequestResult.Responded(200, "{\"answers\":[" + String.join(",", each) + "]}");
     }
 
-    private static String answer(String transaction, int status, String body) {
+    private static String response(String transaction, int status, String body) {
         return "{\"transaction\":\"" + transaction + "\",\"status\":" + status + ",\"body\":" + body + "}";
     }
 
     @Test
     void commitIsSentAloneImmediatelyIfNoneIsInFlight() {
-        ask(0, 1);
-        last().answer().complete(committed());
-        ask(1, 2);
+        submit(0, 1);
+        last().response().complete(committed());
+        submit(1, 2);
 
-        assertThat(sent).extracting(Sent::path).containsExactly("alone", "alone");
-        assertThat(later).isEmpty();
+        assertThat(sent).extracting(SentRequest::path).containsExactly("alone", "alone");
+        assertThat(scheduled).isEmpty();
     }
 
     @Test
     void waitingCommitsAreBatchedWhenTheResponseArrives() {
-        ask(0, 4);
+        submit(0, 4);
         assertThat(sent).hasSize(1);
 
-        sent.get(0).answer().complete(committed());
+        sent.get(0).response().complete(committed());
 
         assertThat(sent).hasSize(2);
         assertThat(last().path()).isEqualTo("/v1/commits");
@@ -113,61 +113,61 @@ class CommitGroupsTest {
     /** The request's connection may be dead without any notification. */
     @Test
     void hangingRequestBlocksNoOtherCommit() {
-        ask(0, 3);
-        pass(GroupPlan.PATIENCE.minusNanos(1));
+        submit(0, 3);
+        advance(CommitBatchPlan.MAX_LINGER.minusNanos(1));
         assertThat(sent).hasSize(1);
 
-        pass(Duration.ofNanos(1));
+        advance(Duration.ofNanos(1));
 
         assertThat(last().transactions()).containsExactly("t1", "t2");
-        assertThat(later).isEmpty();
+        assertThat(scheduled).isEmpty();
     }
 
     /** The wait limit may expire between the two calls. */
     @Test
     void commitThatJustHadToWaitSchedulesAnotherCheck() {
-        GroupPlan<GroupPlan.Member> plan = new GroupPlan<>(CommitGroups.MOST_UNDER_WAY);
-        GroupPlan.Member commit = mock();
-        when(commit.isWanted()).thenReturn(true);
+        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitGroups.MAX_IN_FLIGHT);
+        CommitBatchPlan.Item commit = mock();
+        when(commit.isAwaited()).thenReturn(true);
         plan.add(commit);
         assertThat(plan.next(0)).hasSize(1);
         plan.add(commit);
-        assertThat(plan.next(GroupPlan.PATIENCE.toNanos() - 1)).isEmpty();
+        assertThat(plan.next(CommitBatchPlan.MAX_LINGER.toNanos() - 1)).isEmpty();
 
-        assertThat(plan.lookAgainIn(GroupPlan.PATIENCE.toNanos())).isPositive();
+        assertThat(plan.nextCheckDelay(CommitBatchPlan.MAX_LINGER.toNanos())).isPositive();
     }
 
     @Test
     void unresponsiveNodeGetsFewRequests() {
-        for (int i = 0; i < 3 * CommitGroups.MOST_UNDER_WAY; i++) {
-            ask(i, i + 1);
-            pass(GroupPlan.PATIENCE);
+        for (int i = 0; i < 3 * CommitGroups.MAX_IN_FLIGHT; i++) {
+            submit(i, i + 1);
+            advance(CommitBatchPlan.MAX_LINGER);
         }
-        assertThat(sent).hasSize(CommitGroups.MOST_UNDER_WAY);
+        assertThat(sent).hasSize(CommitGroups.MAX_IN_FLIGHT);
 
-        sent.get(1).answer().complete(committed());
+        sent.get(1).response().complete(committed());
 
-        assertThat(last().transactions()).hasSize(2 * CommitGroups.MOST_UNDER_WAY);
+        assertThat(last().transactions()).hasSize(2 * CommitGroups.MAX_IN_FLIGHT);
     }
 
     @Test
     void batchIsLimitedToTheCountThatANodeAccepts() {
-        ask(0, 1 + Limits.MAX_COMMITS + 2);
+        submit(0, 1 + Limits.MAX_COMMITS + 2);
 
-        sent.get(0).answer().complete(committed());
+        sent.get(0).response().complete(committed());
         assertThat(last().transactions()).hasSize(Limits.MAX_COMMITS);
 
-        last().answer().complete(committed());
+        last().response().complete(committed());
         assertThat(last().transactions()).hasSize(2);
     }
 
     @Test
     void batchIsLimitedByTheBodySize() {
-        ask(0, 1);
-        var large = ask("large", Limits.MAX_BODY_BYTES / 2);
-        var larger = ask("larger", Limits.MAX_BODY_BYTES / 2);
+        submit(0, 1);
+        var large = submit("large", Limits.MAX_BODY_BYTES / 2);
+        var larger = submit("larger", Limits.MAX_BODY_BYTES / 2);
 
-        sent.get(0).answer().complete(committed());
+        sent.get(0).response().complete(committed());
 
         assertThat(last().transactions()).containsExactly("large");
         assertThat(List.of(large, larger)).noneMatch(CompletableFuture::isDone);
@@ -175,11 +175,11 @@ class CommitGroupsTest {
 
     @Test
     void commitCancelledBeforeSendingIsRemoved() {
-        ask(0, 1);
-        ask("given up").cancel(true);
-        var wanted = ask("wanted");
+        submit(0, 1);
+        submit("given up").cancel(true);
+        var wanted = submit("wanted");
 
-        sent.get(0).answer().complete(committed());
+        sent.get(0).response().complete(committed());
 
         assertThat(last().transactions()).containsExactly("wanted");
         assertThat(wanted).isNotDone();
@@ -187,43 +187,43 @@ class CommitGroupsTest {
 
     /** The batch of three commits that follows the first commit. */
     @Nested
-    class AGroup {
+    class Batch {
 
         private final List<CompletableFuture<RequestResult>> replies;
-        private final Sent group;
+        private final SentRequest group;
 
-        AGroup() {
-            ask(0, 1);
-            replies = ask(4, 7);
-            sent.get(0).answer().complete(committed());
+        Batch() {
+            submit(0, 1);
+            replies = submit(4, 7);
+            sent.get(0).response().complete(committed());
             group = last();
         }
 
         @Test
         void returnsAResultForEachCommit() {
-            group.answer()
-                    .complete(answers(
-                            answer("t4", 200, "{\"status\":\"committing\"}"),
-                            answer("t5", 409, "{\"type\":\"/concordat/problems/transaction-aborted\"}"),
-                            answer("t6", 503, "{\"type\":\"/concordat/problems/overloaded\"}")));
+            group.response()
+                    .complete(responses(
+                            response("t4", 200, "{\"status\":\"committing\"}"),
+                            response("t5", 409, "{\"type\":\"/concordat/problems/transaction-aborted\"}"),
+                            response("t6", 503, "{\"type\":\"/concordat/problems/overloaded\"}")));
 
             assertThat(replies.get(0).join()).isEqualTo(committed());
             assertThat(replies.get(1).join())
-                    .isInstanceOfSatisfying(RequestResult.Answered.class, answered -> assertThat(answered.status())
+                    .isInstanceOfSatisfying(RequestResult.Responded.class, responded -> assertThat(responded.status())
                             .isEqualTo(409));
             assertThat(replies.get(2).join()).isInstanceOf(RequestResult.NotDelivered.class);
         }
 
         @Test
         void isLostForEachCommitWithoutAResponse() {
-            group.answer().complete(new RequestResult.Lost("the node died"));
+            group.response().complete(new RequestResult.Lost("the node died"));
 
             assertThat(replies).allMatch(reply -> reply.join() instanceof RequestResult.Lost);
         }
 
         @Test
         void decidesNothingWhenRejectedForOverload() {
-            group.answer().complete(new RequestResult.NotDelivered("overloaded"));
+            group.response().complete(new RequestResult.NotDelivered("overloaded"));
 
             assertThat(replies).allMatch(reply -> reply.join() instanceof RequestResult.NotDelivered);
         }
@@ -231,31 +231,31 @@ class CommitGroupsTest {
         /** A commit never gets another transaction's response, nor a rejection, because it may have been decided. */
         @Test
         void isLostForCommitsWithMismatchedResults() {
-            group.answer().complete(answers(answer("t4", 200, "{}"), answer("t6", 200, "{}")));
+            group.response().complete(responses(response("t4", 200, "{}"), response("t6", 200, "{}")));
 
-            assertThat(replies.get(0).join()).isInstanceOf(RequestResult.Answered.class);
+            assertThat(replies.get(0).join()).isInstanceOf(RequestResult.Responded.class);
             assertThat(replies.get(1).join()).isInstanceOf(RequestResult.Lost.class);
             assertThat(replies.get(2).join()).isInstanceOf(RequestResult.Lost.class);
         }
 
         @Test
         void fallsBackToSingleCommitsForAnOlderNode() {
-            group.answer().complete(new RequestResult.Answered(404, REFUSED));
+            group.response().complete(new RequestResult.Responded(404, REFUSED));
 
             assertThat(sent.subList(2, 5))
-                    .extracting(Sent::path, Sent::transactions)
+                    .extracting(SentRequest::path, SentRequest::transactions)
                     .containsExactly(
                             tuple("alone", List.of("t4")),
                             tuple("alone", List.of("t5")),
                             tuple("alone", List.of("t6")));
-            ask(10, 20);
+            submit(10, 20);
             assertThat(sent)
                     .hasSize(15)
                     .filteredOn(each -> each.path().equals("/v1/commits"))
                     .hasSize(1);
 
-            now.addAndGet(GroupPlan.MEMORY.toNanos());
-            ask(20, 22);
+            now.addAndGet(CommitBatchPlan.BATCHING_BACKOFF.toNanos());
+            submit(20, 22);
             assertThat(sent).hasSize(15);
         }
 
@@ -263,10 +263,10 @@ class CommitGroupsTest {
         void isCancelledWhenNoCommitWaitsForIt() {
             replies.get(0).cancel(true);
             replies.get(1).cancel(true);
-            assertThat(group.answer()).isNotCancelled();
+            assertThat(group.response()).isNotCancelled();
 
             replies.get(2).cancel(true);
-            assertThat(group.answer()).isCancelled();
+            assertThat(group.response()).isCancelled();
         }
     }
 
@@ -274,12 +274,12 @@ class CommitGroupsTest {
     void unsendableCommitDoesNotAffectOthers() {
         GroupedCommit commit = new GroupedCommit("t", List.of(), null);
 
-        CompletableFuture<RequestResult> reply = groups.ask(commit, new CommitGroups.Alone(0, TIMEOUT, () -> {
+        CompletableFuture<RequestResult> reply = groups.submit(commit, new CommitGroups.SingleRequest(0, TIMEOUT, () -> {
             throw new IllegalStateException("no token");
         }));
 
         assertThat(reply.join()).isInstanceOf(RequestResult.NotDelivered.class);
-        ask(0, 1);
+        submit(0, 1);
         assertThat(sent).hasSize(1);
     }
 }

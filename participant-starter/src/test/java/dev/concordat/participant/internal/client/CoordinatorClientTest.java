@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the requests that the client sends and how it interprets responses. {@link ExchangeTest} covers the choice of
+ * Tests the requests that the client sends and how it interprets responses. {@link RequestRunnerTest} covers the choice of
  * node.
  */
 class CoordinatorClientTest {
@@ -75,21 +75,21 @@ class CoordinatorClientTest {
     @Test
     void waitForCompletionIsNotHedged() {
         CountDownLatch completed = new CountDownLatch(1);
-        coordinator.behave(request -> {
+        coordinator.respondWith(request -> {
             if (request.body().contains("completion")) {
                 Awaitility.await().until(() -> completed.getCount() == 0);
             }
             return StubCoordinator.committing(request);
         });
         try (StubCoordinator other = new StubCoordinator()) {
-            CoordinatorClient impatient = new CoordinatorClient(new CoordinatorSettings(
+            CoordinatorClient shortTimeout = new CoordinatorClient(new CoordinatorSettings(
                     List.of(URI.create(coordinator.url()), URI.create(other.url())),
                     null,
                     BUDGET,
                     BUDGET,
                     Duration.ofMillis(50)));
 
-            impatient.awaitCompletion(ID, List.of(), Duration.ofMillis(600));
+            shortTimeout.awaitCompletion(ID, List.of(), Duration.ofMillis(600));
             completed.countDown();
 
             assertThat(other.requests()).isEmpty();
@@ -100,22 +100,22 @@ class CoordinatorClientTest {
     /** Otherwise the caller would continue, read the state from before the commit, and overwrite it. */
     @Test
     void aRefusalDoesNotEndTheWaitForACompletion() {
-        AtomicInteger asked = new AtomicInteger();
-        coordinator.behave(request ->
-                asked.incrementAndGet() < 3 ? StubCoordinator.refusing(request) : StubCoordinator.committing(request));
+        AtomicInteger requests = new AtomicInteger();
+        coordinator.respondWith(request ->
+                requests.incrementAndGet() < 3 ? StubCoordinator.refusing(request) : StubCoordinator.committing(request));
 
         client.awaitCompletion(ID, List.of(), BUDGET);
 
-        assertThat(asked).hasValue(3);
+        assertThat(requests).hasValue(3);
     }
 
     /** For example when the leader has just died. */
     @Test
     void waitForCompletionTriesTheNextNodeIfOneIsDown() {
-        CoordinatorClient patient = new CoordinatorClient(new CoordinatorSettings(
+        CoordinatorClient longTimeout = new CoordinatorClient(new CoordinatorSettings(
                 List.of(URI.create(ClosedPort.URL), URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET));
 
-        patient.awaitCompletion(ID, List.of(), BUDGET);
+        longTimeout.awaitCompletion(ID, List.of(), BUDGET);
 
         assertThat(coordinator.requests()).hasSize(1);
     }
@@ -138,7 +138,7 @@ class CoordinatorClientTest {
     @Test
     void emptyOrInvalidResponseLeavesTheOutcomeUnknown() {
         for (String body : List.of("", "<html>", "[]", "{}")) {
-            coordinator.behave(request -> new Answer(200, body));
+            coordinator.respondWith(request -> new Response(200, body));
 
             assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isInstanceOf(CommitReply.Unknown.class);
         }
@@ -146,10 +146,10 @@ class CoordinatorClientTest {
 
     @Test
     void unreadableResponseYieldsNoOutcomes() {
-        coordinator.behave(request -> new Answer(200, "<html>"));
+        coordinator.respondWith(request -> new Response(200, "<html>"));
         assertThat(client.outcomes(List.of(), BUDGET)).isEmpty();
 
-        coordinator.behave(request -> new Answer(404, "{\"type\":\"urn:concordat:problem:not-found\"}"));
+        coordinator.respondWith(request -> new Response(404, "{\"type\":\"urn:concordat:problem:not-found\"}"));
         assertThat(client.outcomes(List.of(), BUDGET)).isEmpty();
     }
 
@@ -159,19 +159,19 @@ class CoordinatorClientTest {
         assertThat(only().method()).isEqualTo("PUT");
         assertThat(only().path()).isEqualTo("/v1/participants/bank/instances/i/1");
 
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET).problem())
                 .startsWith("400 ")
                 .contains("invalid-request");
 
-        coordinator.behave(StubCoordinator::proxying);
+        coordinator.respondWith(StubCoordinator::proxying);
         assertThat(client.renew("c", BANK, "i-1", LEASE, Duration.ofMillis(300)).problem())
                 .isNotNull();
     }
 
     @Test
     void registrationDetectsCoordinatorsOfAnotherCluster() {
-        coordinator.behave(request -> new Answer(200, "{\"participant\":\"bank\",\"cluster\":\"theirs\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"participant\":\"bank\",\"cluster\":\"theirs\"}"));
 
         assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET).problem())
                 .contains("'theirs'", "'ours'", "concordat.cluster-id");
@@ -181,24 +181,24 @@ class CoordinatorClientTest {
     @ParameterizedTest
     @ValueSource(strings = {"{\"participant\":\"bank\"}", "{}", "", "<html>", "{\"cluster\":null}"})
     void acceptsACoordinatorThatDoesNotReportItsCluster(String body) {
-        coordinator.behave(request -> new Answer(200, body));
+        coordinator.respondWith(request -> new Response(200, body));
 
         assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @Test
     void restoredCoordinatorsReportHowLongTheyDecideNothing() {
-        coordinator.behave(request -> new Answer(200, "{\"closedFor\":\"PT4M\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"PT4M\"}"));
         assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET))
                 .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4)));
 
-        coordinator.behave(request -> new Answer(200, "{\"closedFor\":\"soon\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"soon\"}"));
         assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @Test
     void sendsADeregistration() {
-        client.leave(BANK, "i-1", BUDGET);
+        client.deregister(BANK, "i-1", BUDGET);
 
         assertThat(only().method()).isEqualTo("DELETE");
         assertThat(only().path()).isEqualTo("/v1/participants/bank/instances/i-1");

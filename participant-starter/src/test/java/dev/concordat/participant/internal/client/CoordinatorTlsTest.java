@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -18,20 +18,20 @@ import org.junit.jupiter.api.Test;
 /** Tests coordinators that use HTTPS and require a client certificate. */
 class CoordinatorTlsTest {
 
-    private static final Duration SOON = Duration.ofMillis(300);
+    private static final Duration WAIT_LIMIT = Duration.ofMillis(300);
     private static final Duration BUDGET = Duration.ofSeconds(20);
 
-    private static final Authority COORDINATORS = Authority.named("coordinators");
-    private static final Authority SERVICES = Authority.named("services");
+    private static final TestCa COORDINATORS = TestCa.named("coordinators");
+    private static final TestCa SERVICES = TestCa.named("services");
 
     /** A CA with the same name, so that the client presents its certificates to servers that request the real CA's. */
-    private static final Authority IMPOSTOR = Authority.named("services");
+    private static final TestCa IMPOSTOR = TestCa.named("services");
 
     private final StubCoordinator coordinator =
-            new StubCoordinator(COORDINATORS.certify("n1").trusting(SERVICES));
+            new StubCoordinator(COORDINATORS.issue("n1").sslContext(SERVICES));
 
     private final AtomicReference<SSLContext> own =
-            new AtomicReference<>(SERVICES.certify("bank").trusting(COORDINATORS));
+            new AtomicReference<>(SERVICES.issue("bank").sslContext(COORDINATORS));
     private final CoordinatorTransport transport = new CoordinatorTransport(new CoordinatorSettings(
             List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET, own::get, false));
 
@@ -40,16 +40,16 @@ class CoordinatorTlsTest {
         coordinator.close();
     }
 
-    private RequestResult ask(Duration budget) {
+    private RequestResult send(Duration budget) {
         return transport.send("GET", "/v1/participants", null, budget);
     }
 
     @Test
     void coordinatorSeesTheClientCertificateAndItsRenewal() {
-        assertThat(ask(BUDGET)).isInstanceOf(RequestResult.Answered.class);
+        assertThat(send(BUDGET)).isInstanceOf(RequestResult.Responded.class);
 
-        own.set(SERVICES.certify("bank renewed").trusting(COORDINATORS));
-        assertThat(ask(BUDGET)).isInstanceOf(RequestResult.Answered.class);
+        own.set(SERVICES.issue("bank renewed").sslContext(COORDINATORS));
+        assertThat(send(BUDGET)).isInstanceOf(RequestResult.Responded.class);
 
         assertThat(coordinator.subjects()).containsExactly("CN=bank", "CN=bank renewed");
     }
@@ -58,11 +58,11 @@ class CoordinatorTlsTest {
     @Test
     void missingExpiredOrForeignCertificateIsRejected() {
         for (SSLContext refused : List.of(
-                Certified.nobodyTrusting(COORDINATORS),
-                SERVICES.expired("bank").trusting(COORDINATORS),
-                IMPOSTOR.certify("bank").trusting(COORDINATORS))) {
+                TlsIdentity.anonymousSslContext(COORDINATORS),
+                SERVICES.issueExpired("bank").sslContext(COORDINATORS),
+                IMPOSTOR.issue("bank").sslContext(COORDINATORS))) {
             own.set(refused);
-            assertThat(ask(SOON)).isNotInstanceOf(RequestResult.Answered.class);
+            assertThat(send(WAIT_LIMIT)).isNotInstanceOf(RequestResult.Responded.class);
         }
 
         assertThat(coordinator.requests()).isEmpty();
@@ -70,10 +70,10 @@ class CoordinatorTlsTest {
 
     @Test
     void coordinatorOfAnotherCaGetsNoRequestAndTheErrorHasARemedy() {
-        own.set(SERVICES.certify("bank").trusting(SERVICES));
+        own.set(SERVICES.issue("bank").sslContext(SERVICES));
 
         // On a busy machine the request may time out before the certificate arrives.
-        await().untilAsserted(() -> assertThat(ask(SOON))
+        await().untilAsserted(() -> assertThat(send(WAIT_LIMIT))
                 .isInstanceOfSatisfying(RequestResult.NotDelivered.class, result -> assertThat(result.toString())
                         .contains("no authority that is trusted here")
                         .contains("concordat.coordinator.ssl-bundle")));

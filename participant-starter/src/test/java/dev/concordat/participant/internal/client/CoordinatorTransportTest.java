@@ -42,7 +42,7 @@ class CoordinatorTransportTest {
 
     @Test
     void coordinatorsRejectionCountsAsNotDelivered() {
-        coordinator.behave(StubCoordinator::refusing);
+        coordinator.respondWith(StubCoordinator::refusing);
 
         assertThat(refused()).isInstanceOf(RequestResult.NotDelivered.class);
         assertThat(undecided()).isInstanceOf(CommitReply.NothingDecided.class);
@@ -52,7 +52,7 @@ class CoordinatorTransportTest {
     @ParameterizedTest
     @CsvSource({"503, overloaded, 1", "429, rate-limited, 10"})
     void overloadedNodeIsNotRetriedBeforeRetryAfter(int status, String slug, int seconds) {
-        coordinator.behave(request -> refusal(status, slug, seconds));
+        coordinator.respondWith(request -> refusal(status, slug, seconds));
 
         send(LONG);
 
@@ -63,21 +63,21 @@ class CoordinatorTransportTest {
     @ParameterizedTest
     @CsvSource({"503, unavailable, 1", "503, overloaded, 100", "503, overloaded, -1"})
     void otherRejectionsAreRetriedSoon(int status, String slug, int seconds) {
-        coordinator.behave(request -> refusal(status, slug, seconds));
+        coordinator.respondWith(request -> refusal(status, slug, seconds));
 
         send(LONG);
 
         assertThat(coordinator.requests()).hasSizeGreaterThan(1);
     }
 
-    private static StubCoordinator.Answer refusal(int status, String slug, int seconds) {
-        return new StubCoordinator.Answer(
+    private static StubCoordinator.Response refusal(int status, String slug, int seconds) {
+        return new StubCoordinator.Response(
                 status, PROBLEM, "{\"type\":\"urn:concordat:problem:" + slug + "\"}", seconds);
     }
 
     @Test
     void requestRejectedByAProxyMayHaveBeenDecided() {
-        coordinator.behave(StubCoordinator::proxying);
+        coordinator.respondWith(StubCoordinator::proxying);
 
         assertThat(send(SHORT)).isInstanceOf(RequestResult.Lost.class);
         assertThat(commit(SHORT)).isInstanceOf(CommitReply.Unknown.class);
@@ -85,24 +85,24 @@ class CoordinatorTransportTest {
 
     @Test
     void retriesTheCoordinatorsAfterAProxysRejection() {
-        AtomicInteger asked = new AtomicInteger();
-        coordinator.behave(request ->
-                asked.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.committing(request));
+        AtomicInteger requests = new AtomicInteger();
+        coordinator.respondWith(request ->
+                requests.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.committing(request));
 
         assertThat(commit(LONGEST)).isInstanceOf(CommitReply.Committed.class);
 
-        assertThat(asked).hasValue(2);
+        assertThat(requests).hasValue(2);
     }
 
     @Test
     void laterCoordinatorRejectionDoesNotOverrideAProxys() {
-        AtomicInteger asked = new AtomicInteger();
-        coordinator.behave(request ->
-                asked.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.refusing(request));
+        AtomicInteger requests = new AtomicInteger();
+        coordinator.respondWith(request ->
+                requests.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.refusing(request));
 
         assertThat(commit(LONG)).isInstanceOf(CommitReply.Unknown.class);
 
-        assertThat(asked).hasValueGreaterThan(1);
+        assertThat(requests).hasValueGreaterThan(1);
     }
 
     @ParameterizedTest
@@ -123,18 +123,18 @@ class CoordinatorTransportTest {
                 "application/problem+json               | null                                         | Lost",
             },
             quoteCharacter = '`')
-    void onlyACoordinatorsProblemProvesNothingWasDecided(String contentType, String body, String said) {
+    void onlyACoordinatorsProblemProvesNothingWasDecided(String contentType, String body, String output) {
         String json = body.replace('\'', '"');
-        coordinator.behave(request -> new StubCoordinator.Answer(503, contentType, json));
+        coordinator.respondWith(request -> new StubCoordinator.Response(503, contentType, json));
 
-        RequestResult reply = said.equals("Lost") ? send(SHORT) : refused();
-        assertThat(reply.getClass().getSimpleName()).isEqualTo(said);
+        RequestResult reply = output.equals("Lost") ? send(SHORT) : refused();
+        assertThat(reply.getClass().getSimpleName()).isEqualTo(output);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {302, 400, 401, 403, 404, 408, 409, 410, 413, 421})
     void proxysErrorPageLeavesTheOutcomeUnknown(int status) {
-        coordinator.behave(request -> new StubCoordinator.Answer(status, "text/html", "<h1>transaction-unknown</h1>"));
+        coordinator.respondWith(request -> new StubCoordinator.Response(status, "text/html", "<h1>transaction-unknown</h1>"));
 
         assertThat(commit(SHORT)).isInstanceOf(CommitReply.Unknown.class);
     }
@@ -142,32 +142,32 @@ class CoordinatorTransportTest {
     @ParameterizedTest
     @CsvSource({"400, id-from-the-future", "401, unauthenticated", "404, transaction-unknown", "413, too-large"})
     void theRejectionOfACoordinatorMeansThatNothingWasDecided(int status, String slug) {
-        coordinator.behave(
-                request -> new StubCoordinator.Answer(status, "{\"type\":\"urn:concordat:problem:" + slug + "\"}"));
+        coordinator.respondWith(
+                request -> new StubCoordinator.Response(status, "{\"type\":\"urn:concordat:problem:" + slug + "\"}"));
 
         assertThat(commit(LONGEST)).isInstanceOf(CommitReply.NothingDecided.class);
     }
 
     @Test
     void emptyRejectionCountsAsLost() {
-        coordinator.behave(request -> new StubCoordinator.Answer(503, PROBLEM, ""));
+        coordinator.respondWith(request -> new StubCoordinator.Response(503, PROBLEM, ""));
 
         assertThat(send(SHORT)).isInstanceOf(RequestResult.Lost.class);
     }
 
     @ParameterizedTest
     @CsvSource({"200, 0, Answered", "200, 1, Lost", "503, 0, NotDelivered", "503, 1, Lost"})
-    void oversizedResponseCountsAsLost(int status, int over, String said) {
-        String body = UNAVAILABLE + " ".repeat(BoundedBody.MAX_BYTES - UNAVAILABLE.length() + over);
-        coordinator.behave(request -> new StubCoordinator.Answer(status, body));
+    void oversizedResponseCountsAsLost(int status, int finished, String output) {
+        String body = UNAVAILABLE + " ".repeat(BoundedBody.MAX_BYTES - UNAVAILABLE.length() + finished);
+        coordinator.respondWith(request -> new StubCoordinator.Response(status, body));
 
         RequestResult reply =
-                switch (said) {
+                switch (output) {
                     case "Lost" -> send(SHORT);
                     case "Answered" -> send(LONGEST);
                     default -> refused();
                 };
-        assertThat(reply.getClass().getSimpleName()).isEqualTo(said);
+        assertThat(reply.getClass().getSimpleName()).isEqualTo(output);
     }
 
     /** An application that does not participate has no lease from which to learn the leader. */
@@ -193,7 +193,7 @@ class CoordinatorTransportTest {
      */
     private RequestResult refused() {
         RequestResult reply = send(LONG);
-        for (int again = 0; again < 2 && reply instanceof RequestResult.Lost; again++) {
+        for (int repeated = 0; repeated < 2 && reply instanceof RequestResult.Lost; repeated++) {
             reply = send(LONG);
         }
         return reply;
@@ -201,7 +201,7 @@ class CoordinatorTransportTest {
 
     private CommitReply undecided() {
         CommitReply reply = commit(LONG);
-        for (int again = 0; again < 2 && reply instanceof CommitReply.Unknown; again++) {
+        for (int repeated = 0; repeated < 2 && reply instanceof CommitReply.Unknown; repeated++) {
             reply = commit(LONG);
         }
         return reply;

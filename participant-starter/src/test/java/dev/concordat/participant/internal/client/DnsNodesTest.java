@@ -9,8 +9,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.internal.discovery.AddressRange;
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.condition.OS;
 class DnsNodesTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
-    private static final Authority CA = Authority.named("coordinators");
+    private static final TestCa CA = TestCa.named("coordinators");
 
     private final int port = Ports.free();
     private final Map<String, HttpServer> servers = new HashMap<>();
@@ -84,7 +84,7 @@ class DnsNodesTest {
 
     @Test
     void verifiesTheCertificateAgainstTheNameAtEveryAddress() throws IOException {
-        serve("127.0.0.3", CA.certify("n3").trusting(CA));
+        serve("127.0.0.3", CA.issue("n3").sslContext(CA));
         CoordinatorTransport transport = transport("https");
 
         assertThat(get(transport, BUDGET).toString()).startsWith("status 200 127.0.0.3");
@@ -93,13 +93,13 @@ class DnsNodesTest {
 
     @Test
     void rejectsACertificateForAnotherName() throws IOException {
-        serve("127.0.0.3", CA.certify("n3").trusting(CA));
+        serve("127.0.0.3", CA.issue("n3").sslContext(CA));
         CoordinatorSettings settings = settings("https");
         Endpoint node = new Endpoint(URI.create("https://other.test:" + port), InetAddress.getByName("127.0.0.3"));
         HttpRequest request = HttpRequest.newBuilder(node.uri("/")).build();
 
         assertThatThrownBy(() ->
-                        new Connections(settings).client(node).send(request, HttpResponse.BodyHandlers.discarding()))
+                        new HttpClientCache(settings).client(node).send(request, HttpResponse.BodyHandlers.discarding()))
                 .isInstanceOf(SSLHandshakeException.class);
         assertThatThrownBy(() -> new BlockingConnections(settings).post(node, request, new byte[1], BUDGET))
                 .isInstanceOf(SSLHandshakeException.class);
@@ -109,8 +109,8 @@ class DnsNodesTest {
         return transport.send("GET", "/v1/participants", null, budget);
     }
 
-    private static String poll(CoordinatorTransport transport, int turn) throws IOException {
-        return transport.sendOnce(turn, "/v1/polls", new byte[1], BUDGET).body();
+    private static String poll(CoordinatorTransport transport, int nodeOffset) throws IOException {
+        return transport.sendOnce(nodeOffset, "/v1/polls", new byte[1], BUDGET).body();
     }
 
     private CoordinatorTransport transport(String scheme) {
@@ -118,7 +118,7 @@ class DnsNodesTest {
     }
 
     private CoordinatorSettings settings(String scheme) {
-        SSLContext tls = Certified.nobodyTrusting(CA);
+        SSLContext tls = TlsIdentity.anonymousSslContext(CA);
         return new CoordinatorSettings(
                 List.of(URI.create(scheme + "://localhost:" + port)), null, BUDGET, BUDGET, BUDGET, () -> tls, false);
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -23,20 +23,20 @@ class LeaderHintTest {
         AtomicLong now = new AtomicLong();
         LeaderHint hint = new LeaderHint(now::get);
 
-        assertThat(hint.isNews("")).isFalse();
-        assertThat(hint.isNews("http://n1")).isTrue();
-        assertThat(hint.isNews("http://n1")).isFalse();
-        assertThat(hint.isNews("http://n2")).isTrue();
-        assertThat(hint.isNews("http://n1")).isTrue();
+        assertThat(hint.shouldSwitchTo("")).isFalse();
+        assertThat(hint.shouldSwitchTo("http://n1")).isTrue();
+        assertThat(hint.shouldSwitchTo("http://n1")).isFalse();
+        assertThat(hint.shouldSwitchTo("http://n2")).isTrue();
+        assertThat(hint.shouldSwitchTo("http://n1")).isTrue();
         now.addAndGet(Duration.ofMinutes(1).toNanos());
-        assertThat(hint.isNews("http://n1")).isTrue();
+        assertThat(hint.shouldSwitchTo("http://n1")).isTrue();
     }
 
     @Test
     void hintedLeaderIsTriedFirst() {
         try (StubCoordinator follower = new StubCoordinator();
                 StubCoordinator leader = new StubCoordinator()) {
-            follower.behave(request -> new Answer(200, "{\"leader\":\"" + leader.url() + "\"}"));
+            follower.respondWith(request -> new Response(200, "{\"leader\":\"" + leader.url() + "\"}"));
             CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
                     List.of(URI.create(follower.url()), URI.create(leader.url() + "/")), null, BUDGET, BUDGET, BUDGET));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -26,7 +26,7 @@ class OlderCoordinatorsTest {
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
     private static final BranchRequest HELD = new BranchRequest("1", "bank", null, null, "bank-0");
     private static final BranchRequest VOTED = new BranchRequest("2", "bank", "prepared", null);
-    private static final Answer UNKNOWN_FIELD = new Answer(
+    private static final Response UNKNOWN_FIELD = new Response(
             400, "{\"type\":\"urn:concordat:problem:invalid-request\",\"detail\":\"unknown field instance\"}");
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -64,7 +64,7 @@ class OlderCoordinatorsTest {
 
     @Test
     void commitRejectedForTheInstanceFieldDecidedNothing() {
-        coordinator.behave(request -> UNKNOWN_FIELD);
+        coordinator.respondWith(request -> UNKNOWN_FIELD);
 
         assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET))
                 .isInstanceOfSatisfying(CommitReply.NothingDecided.class, nothing -> assertThat(nothing.detail())
@@ -73,13 +73,13 @@ class OlderCoordinatorsTest {
 
     @Test
     void otherRejectionIsNotMistakenForAnOlderCoordinator() {
-        coordinator.behave(request -> UNKNOWN_FIELD);
+        coordinator.respondWith(request -> UNKNOWN_FIELD);
         assertThat(detail(client.commit(ID, List.of(VOTED), BUDGET, BUDGET))).doesNotContain("upgrade them");
 
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT))).doesNotContain("upgrade them");
 
-        coordinator.behave(request -> new Answer(409, "{\"detail\":\"instance\"}"));
+        coordinator.respondWith(request -> new Response(409, "{\"detail\":\"instance\"}"));
         assertThat(detail(client.commit(ID, List.of(HELD), SHORT, SHORT))).doesNotContain("upgrade them");
     }
 
@@ -89,7 +89,7 @@ class OlderCoordinatorsTest {
 
     @Test
     void abortRejectedForTheInstanceFieldIsResentWithoutIt() {
-        coordinator.behave(
+        coordinator.respondWith(
                 request -> request.body().contains("instance") ? UNKNOWN_FIELD : StubCoordinator.committing(request));
 
         assertThat(client.abort(ID, "requested", List.of(VOTED, HELD), BUDGET))
@@ -104,7 +104,7 @@ class OlderCoordinatorsTest {
 
     @Test
     void listsOnlyTheParticipantsLiveInstances() {
-        coordinator.behave(request -> new Answer(200, """
+        coordinator.respondWith(request -> new Response(200, """
                 {"participants":[
                   {"participant":"bank","instances":[
                     {"instance":"bank-0","url":"http://one","up":true},
@@ -119,7 +119,7 @@ class OlderCoordinatorsTest {
 
     @Test
     void listsNoInstancesWithoutAUsableResponse() {
-        coordinator.behave(request -> new Answer(
+        coordinator.respondWith(request -> new Response(
                 404,
                 "{\"participants\":[{\"participant\":\"bank\",\"instances\":"
                         + "[{\"instance\":\"bank-0\",\"url\":\"http://one\",\"up\":true}]}]}"));

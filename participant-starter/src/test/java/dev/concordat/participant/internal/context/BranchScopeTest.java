@@ -31,8 +31,8 @@ class BranchScopeTest {
         assertThat(scope.transaction()).isEqualTo(ID);
         assertThat(scope.branches()).isSameAs(registry);
         assertThat(scope.hint()).isEmpty();
-        scope.hint("first");
-        scope.hint("second");
+        scope.setHint("first");
+        scope.setHint("second");
         assertThat(scope.hint()).contains("second");
     }
 

@@ -39,7 +39,7 @@ class CallbackThreadsTest {
     void workRunsOnADedicatedDaemonThread() {
         AtomicReference<Thread> thread = new AtomicReference<>();
 
-        assertThat(threads.run(() -> thread.set(Thread.currentThread()))).isTrue();
+        assertThat(threads.trySubmit(() -> thread.set(Thread.currentThread()))).isTrue();
 
         await().until(() -> thread.get() != null);
         assertThat(thread.get().isDaemon()).isTrue();
@@ -48,11 +48,11 @@ class CallbackThreadsTest {
 
     @Test
     void rejectsWorkWhenTheQueueIsFull() {
-        assertThat(threads.run(this::block)).isTrue();
+        assertThat(threads.trySubmit(this::block)).isTrue();
         await().until(() -> begun.get() == 1);
-        assertThat(threads.run(this::block)).isTrue();
+        assertThat(threads.trySubmit(this::block)).isTrue();
 
-        assertThat(threads.run(this::block)).isFalse();
+        assertThat(threads.trySubmit(this::block)).isFalse();
 
         gate.countDown();
         await().until(() -> ended.get() == 2);
@@ -60,21 +60,21 @@ class CallbackThreadsTest {
 
     @Test
     void closeInterruptsWorkThatDoesNotEndInTime() {
-        threads.run(this::block);
+        threads.trySubmit(this::block);
         await().until(() -> begun.get() == 1);
-        threads.run(this::block);
+        threads.trySubmit(this::block);
 
         threads.close();
 
         await().until(() -> ended.get() == 1);
         assertThat(begun).hasValue(1);
-        assertThat(threads.run(this::block)).isFalse();
+        assertThat(threads.trySubmit(this::block)).isFalse();
     }
 
     @Test
     void closeWaitsForWorkThatEndsInTime() {
-        CallbackThreads patient = new CallbackThreads(1, 1, Duration.ofSeconds(40));
-        patient.run(this::block);
+        CallbackThreads longTimeout = new CallbackThreads(1, 1, Duration.ofSeconds(40));
+        longTimeout.trySubmit(this::block);
         await().until(() -> begun.get() == 1);
         new Thread(() -> {
                     await().pollDelay(Duration.ofMillis(100)).until(() -> true);
@@ -82,7 +82,7 @@ class CallbackThreadsTest {
                 })
                 .start();
 
-        patient.close();
+        longTimeout.close();
 
         assertThat(ended).hasValue(1);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
@@ -90,7 +90,7 @@ class CallbackThreadsTest {
 
     @Test
     void closePreservesTheInterruptFlag() {
-        threads.run(this::block);
+        threads.trySubmit(this::block);
         await().until(() -> begun.get() == 1);
         Thread.currentThread().interrupt();
 

@@ -76,7 +76,7 @@ class ContextSnapshotTest {
         assertThat(first.get()).containsSame(scope);
         assertThat(second.get()).containsSame(other);
         assertThat(carrying.submit(BranchScope::current).get()).isEmpty();
-        assertThat(carrying.submit(BranchScope::strayedFrom).get()).isEmpty();
+        assertThat(carrying.submit(BranchScope::strayThreadOrigin).get()).isEmpty();
         carrying.shutdownNow();
     }
 
@@ -114,17 +114,17 @@ class ContextSnapshotTest {
 
     @Test
     void workUnfinishedAtTheTimeoutForcesAnAbortAndIsNamed() {
-        BranchScope hurried = scope(Duration.ofMillis(50));
-        try (BranchScope.Binding bound = hurried.bind()) {
+        BranchScope shortTimeout = scope(Duration.ofMillis(50));
+        try (BranchScope.Binding bound = shortTimeout.bind()) {
             Runnable never = GlobalTransactionContext.wrap(() -> {});
             assertThat(never).isNotNull();
             pool.execute(GlobalTransactionContext.wrap(this::waitForGate));
         }
 
-        hurried.awaitTasks();
+        shortTimeout.awaitTasks();
 
-        assertThat(hurried.branches().rollbackOnly().map(AbortCause::reason)).hasValue("unfinished-work");
-        assertThat(hurried.branches().rollbackOnly().map(AbortCause::detail).orElse(""))
+        assertThat(shortTimeout.branches().rollbackOnly().map(AbortCause::reason)).hasValue("unfinished-work");
+        assertThat(shortTimeout.branches().rollbackOnly().map(AbortCause::detail).orElse(""))
                 .contains("2 in total")
                 .contains("ContextSnapshotTest.workUnfinishedAtTheTimeout")
                 .contains("(not started)")
@@ -167,19 +167,19 @@ class ContextSnapshotTest {
 
     @Test
     void taskCancelledBeforeItStartsIsNotAwaitedAndCannotStart() {
-        ContextSnapshot handOver;
+        ContextSnapshot snapshot;
         try (BranchScope.Binding bound = scope.bind()) {
-            handOver = ContextSnapshot.capture().orElseThrow();
+            snapshot = ContextSnapshot.capture().orElseThrow();
         }
         FutureTask<Void> cancelled = new FutureTask<>(() -> null);
-        handOver.watch(cancelled);
+        snapshot.watch(cancelled);
         cancelled.cancel(false);
 
         scope.awaitTasks();
         scope.branches().seal();
 
         assertThat(scope.branches().rollbackOnly()).isEmpty();
-        try (BranchScope.Binding late = handOver.begin()) {
+        try (BranchScope.Binding late = snapshot.begin()) {
             assertThatThrownBy(() -> scope.branches().openLocal()).hasMessageContaining("has already ended");
         }
     }
@@ -204,11 +204,11 @@ class ContextSnapshotTest {
 
     @Test
     void waitingTaskDoesNotWaitForItself() {
-        ContextSnapshot handOver;
+        ContextSnapshot snapshot;
         try (BranchScope.Binding bound = scope.bind()) {
-            handOver = ContextSnapshot.capture().orElseThrow();
+            snapshot = ContextSnapshot.capture().orElseThrow();
         }
-        try (BranchScope.Binding own = handOver.begin()) {
+        try (BranchScope.Binding own = snapshot.begin()) {
             scope.awaitTasks();
         }
         assertThat(scope.branches().rollbackOnly()).isEmpty();
@@ -231,7 +231,7 @@ class ContextSnapshotTest {
     void optedOutWorkIsNeitherInTheScopeNorStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
             Callable<Boolean> outside = GlobalTransactionContext.outside(() ->
-                    BranchScope.current().isEmpty() && BranchScope.strayedFrom().isEmpty());
+                    BranchScope.current().isEmpty() && BranchScope.strayThreadOrigin().isEmpty());
             FutureTask<Boolean> task = new FutureTask<>(outside);
             new Thread(task).start();
             assertThat(task.get()).isTrue();
@@ -262,12 +262,12 @@ class ContextSnapshotTest {
 
     private void failedAfter(Runnable work) {
         try (BranchScope.Binding bound = scope.bind()) {
-            ContextSnapshot handOver = ContextSnapshot.capture().orElseThrow();
+            ContextSnapshot snapshot = ContextSnapshot.capture().orElseThrow();
             FutureTask<Void> task = new FutureTask<>(
                     () -> {
-                        try (BranchScope.Binding binding = handOver.beginTask()) {
+                        try (BranchScope.Binding binding = snapshot.beginTask()) {
                             work.run();
-                            handOver.failed(new IllegalStateException("no mail"));
+                            snapshot.onUncaughtFailure(new IllegalStateException("no mail"));
                         }
                     },
                     null);

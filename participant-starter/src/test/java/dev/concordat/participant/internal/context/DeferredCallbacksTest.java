@@ -34,14 +34,14 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Timeout(60)
 class DeferredCallbacksTest {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(20);
     private static final BranchKey KEY = key("1");
 
     private final AtomicLong now = new AtomicLong();
     private final CallbackThreads threads = new CallbackThreads(1, 1, Duration.ofSeconds(1));
     private final DeferredCallbacks callbacks = new DeferredCallbacks(threads, Duration.ofHours(1), now::get);
     private final LocalTransactions local = new LocalTransactions();
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
 
     private static BranchKey key(String branch) {
         return new BranchKey(TransactionId.of(1_750_000_000_000L, new byte[10]), new BranchId(branch));
@@ -85,15 +85,15 @@ class DeferredCallbacksTest {
         TransactionSynchronizationManager.registerSynchronization(callback);
     }
 
-    private void awaitHeard(String... expected) {
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertThat(heard).containsExactly(expected));
+    private void awaitReceived(String... expected) {
+        Awaitility.await().atMost(WAIT_LIMIT).untilAsserted(() -> assertThat(received).containsExactly(expected));
     }
 
     /** A typical application callback. */
-    private final class Sends implements TransactionSynchronization {
+    private final class AfterCommitCallback implements TransactionSynchronization {
         @Override
         public void afterCommit() {
-            heard.add("sent by " + Thread.currentThread().getName());
+            received.add("sent by " + Thread.currentThread().getName());
         }
     }
 
@@ -110,82 +110,82 @@ class DeferredCallbacksTest {
                             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                                 @Override
                                 public void afterCommit() {
-                                    heard.add("committed");
+                                    received.add("committed");
                                 }
                             }));
         }
 
-        assertThat(keys.stream().filter(callbacks::waitFor).count()).isEqualTo(10_000);
-        assertThat(heard).isEmpty();
+        assertThat(keys.stream().filter(callbacks::hasPending).count()).isEqualTo(10_000);
+        assertThat(received).isEmpty();
     }
 
     @Test
     void afterCommitRunsAfterTheOutcomeOnCallbackThreads() {
-        inTransaction(() -> register(new Sends()));
-        assertThat(heard).isEmpty();
+        inTransaction(() -> register(new AfterCommitCallback()));
+        assertThat(received).isEmpty();
 
         callbacks.fire(KEY, true);
 
-        awaitHeard("sent by concordat-after-outcome-1");
+        awaitReceived("sent by concordat-after-outcome-1");
     }
 
     @Test
     void duplicateOutcomeRunsCallbacksOnce() {
-        inTransaction(() -> register(new Sends()));
+        inTransaction(() -> register(new AfterCommitCallback()));
 
         callbacks.fire(KEY, true);
         callbacks.fire(KEY, true);
 
-        awaitHeard("sent by concordat-after-outcome-1");
+        awaitReceived("sent by concordat-after-outcome-1");
     }
 
     @Test
     void afterCommitDoesNotRunAfterAnAbort() {
         inTransaction(() -> {
-            register(new Sends());
-            register(new Notes());
+            register(new AfterCommitCallback());
+            register(new StatusCallback());
         });
 
         callbacks.fire(KEY, false);
 
-        awaitHeard("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
+        awaitReceived("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 
     /** A callback that reads the status. */
-    private final class Notes implements TransactionSynchronization {
+    private final class StatusCallback implements TransactionSynchronization {
         @Override
         public void afterCompletion(int status) {
-            heard.add("after completion " + status);
+            received.add("after completion " + status);
         }
     }
 
     /** A callback that ignores the status and is not in any known package. */
-    private final class CleansUp implements TransactionSynchronization {
+    private final class CleanupCallback implements TransactionSynchronization {
         @Override
         public void afterCompletion(int status) {
-            heard.add("cleaned on " + Thread.currentThread().getName());
+            received.add("cleaned on " + Thread.currentThread().getName());
         }
     }
 
     @Test
     void callbackThatIgnoresTheStatusRunsOnItsOwnThread() {
-        inTransaction(() -> register(new CleansUp()));
+        inTransaction(() -> register(new CleanupCallback()));
 
-        assertThat(heard).containsExactly("cleaned on " + Thread.currentThread().getName());
+        assertThat(received).containsExactly("cleaned on " + Thread.currentThread().getName());
         callbacks.fire(KEY, true);
-        assertThat(heard).hasSize(1);
+        assertThat(received).hasSize(1);
     }
 
     /** A callback that is bound to the thread, as connections and sessions are. */
     private final class Session implements TransactionSynchronization {
         @Override
         public void suspend() {
-            heard.add("suspended");
+            received.add("suspended");
         }
 
         @Override
         public void afterCompletion(int status) {
-            heard.add(
+            received.add(
                     "session closed " + status + " on " + Thread.currentThread().getName());
         }
     }
@@ -194,7 +194,7 @@ class DeferredCallbacksTest {
     void threadBoundCallbackEndsWithItsLocalTransaction() {
         inTransaction(() -> register(new Session()));
 
-        assertThat(heard)
+        assertThat(received)
                 .containsExactly("session closed 0 on " + Thread.currentThread().getName());
     }
 
@@ -202,20 +202,20 @@ class DeferredCallbacksTest {
     void eventListenersRunInTheirPhases() {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.register(Listening.class);
-            context.registerBean(Listeners.class, () -> new Listeners(heard));
+            context.registerBean(Listeners.class, () -> new Listeners(received));
             context.refresh();
 
             inTransaction(() -> context.publishEvent("a"));
-            assertThat(heard).containsExactly("before a");
+            assertThat(received).containsExactly("before a");
             callbacks.fire(KEY, true);
-            Awaitility.await().atMost(SOON).until(() -> heard.size() == 3);
-            assertThat(heard).containsExactlyInAnyOrder("before a", "committed a", "completed a");
+            Awaitility.await().atMost(WAIT_LIMIT).until(() -> received.size() == 3);
+            assertThat(received).containsExactlyInAnyOrder("before a", "committed a", "completed a");
 
-            heard.clear();
+            received.clear();
             inTransaction(() -> context.publishEvent("b"));
             callbacks.fire(KEY, false);
-            Awaitility.await().atMost(SOON).until(() -> heard.size() == 3);
-            assertThat(heard).containsExactlyInAnyOrder("before b", "rolled back b", "completed b");
+            Awaitility.await().atMost(WAIT_LIMIT).until(() -> received.size() == 3);
+            assertThat(received).containsExactlyInAnyOrder("before b", "rolled back b", "completed b");
         }
     }
 
@@ -224,30 +224,30 @@ class DeferredCallbacksTest {
 
     static final class Listeners {
 
-        private final List<String> heard;
+        private final List<String> received;
 
-        Listeners(List<String> heard) {
-            this.heard = heard;
+        Listeners(List<String> received) {
+            this.received = received;
         }
 
         @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
         public void before(String event) {
-            heard.add("before " + event);
+            received.add("before " + event);
         }
 
         @TransactionalEventListener
         public void committed(String event) {
-            heard.add("committed " + event);
+            received.add("committed " + event);
         }
 
         @TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
         public void rolledBack(String event) {
-            heard.add("rolled back " + event);
+            received.add("rolled back " + event);
         }
 
         @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
         public void completed(String event) {
-            heard.add("completed " + event);
+            received.add("completed " + event);
         }
     }
 
@@ -263,7 +263,7 @@ class DeferredCallbacksTest {
         inTransaction(() -> Objects.requireNonNull(caches.getCache("notes")).put("b", "committed"));
         callbacks.fire(KEY, true);
 
-        Awaitility.await().atMost(SOON).until(() -> cache.get("b") != null);
+        Awaitility.await().atMost(WAIT_LIMIT).until(() -> cache.get("b") != null);
         assertThat(cache.get("a")).isNull();
     }
 
@@ -271,19 +271,19 @@ class DeferredCallbacksTest {
     void callbacksOfAReadOnlyBranchRunImmediately() {
         local.next = null;
 
-        inTransaction(() -> register(new Sends()));
+        inTransaction(() -> register(new AfterCommitCallback()));
 
-        assertThat(heard).containsExactly("sent by " + Thread.currentThread().getName());
+        assertThat(received).containsExactly("sent by " + Thread.currentThread().getName());
     }
 
     @Test
     void callbacksOfALocalRollbackRunImmediately() {
         new TransactionTemplate(local).executeWithoutResult(status -> {
-            register(new Notes());
+            register(new StatusCallback());
             status.setRollbackOnly();
         });
 
-        assertThat(heard).containsExactly("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
+        assertThat(received).containsExactly("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 
     /** A transaction of one database that runs inside that of another prepares first. */
@@ -291,35 +291,35 @@ class DeferredCallbacksTest {
     void deferredCallbackStillGetsTheOuterBeforeCommit() {
         local.next = null;
         inTransaction(() -> {
-            register(new Sends());
+            register(new AfterCommitCallback());
             register(new TransactionSynchronization() {
                 @Override
                 public void beforeCommit(boolean readOnly) {
-                    heard.add("before commit");
+                    received.add("before commit");
                 }
 
                 @Override
                 public void afterCommit() {
-                    heard.add("after commit");
+                    received.add("after commit");
                 }
             });
             callbacks.defer(KEY);
         });
 
-        assertThat(heard).containsExactly("before commit");
+        assertThat(received).containsExactly("before commit");
     }
 
     @Test
     void outerRollbackCompletesADeferredCallback() {
         new TransactionTemplate(local).executeWithoutResult(status -> {
-            register(new Notes());
+            register(new StatusCallback());
             callbacks.defer(KEY);
             status.setRollbackOnly();
         });
 
-        assertThat(heard).containsExactly("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
+        assertThat(received).containsExactly("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
         callbacks.fire(KEY, true);
-        assertThat(heard).hasSize(1);
+        assertThat(received).hasSize(1);
     }
 
     @Test
@@ -331,12 +331,12 @@ class DeferredCallbacksTest {
                     throw new NoClassDefFoundError("a test's");
                 }
             });
-            register(new Sends());
+            register(new AfterCommitCallback());
         });
 
         callbacks.fire(KEY, true);
 
-        awaitHeard("sent by concordat-after-outcome-1");
+        awaitReceived("sent by concordat-after-outcome-1");
     }
 
     @Test
@@ -359,24 +359,24 @@ class DeferredCallbacksTest {
 
         for (String branch : List.of("2", "3", "4")) {
             local.next = key(branch);
-            inTransaction(() -> register(new Sends()));
+            inTransaction(() -> register(new AfterCommitCallback()));
             callbacks.fire(key(branch), true);
         }
         slow.countDown();
 
-        awaitHeard("sent by concordat-after-outcome-1");
+        awaitReceived("sent by concordat-after-outcome-1");
     }
 
     @Test
     void callbackIsDroppedAfterWaitingTooLongForAnOutcome() {
-        inTransaction(() -> register(new Sends()));
+        inTransaction(() -> register(new AfterCommitCallback()));
         now.addAndGet(Duration.ofHours(1).toNanos());
 
         callbacks.fire(KEY, true);
         local.next = key("2");
-        inTransaction(() -> register(new Notes()));
+        inTransaction(() -> register(new StatusCallback()));
         callbacks.fire(key("2"), true);
 
-        awaitHeard("after completion " + TransactionSynchronization.STATUS_COMMITTED);
+        awaitReceived("after completion " + TransactionSynchronization.STATUS_COMMITTED);
     }
 }

@@ -9,60 +9,60 @@ import org.junit.jupiter.api.Test;
 class ExpiringCacheTest {
 
     private long now = Long.MAX_VALUE - 5;
-    private final ExpiringCache<String, Integer> some = new ExpiringCache<>(2, Duration.ofNanos(10), () -> now);
+    private final ExpiringCache<String, Integer> cache = new ExpiringCache<>(2, Duration.ofNanos(10), () -> now);
 
     @Test
     void entryIsKeptUntilItExpires() {
-        some.put("a", 1);
+        cache.put("a", 1);
         now += 9;
-        assertThat(some.get("a")).contains(1);
+        assertThat(cache.get("a")).contains(1);
 
         now++;
 
-        assertThat(some.get("a")).isEmpty();
-        assertThat(some.remove("a")).isEmpty();
+        assertThat(cache.get("a")).isEmpty();
+        assertThat(cache.remove("a")).isEmpty();
     }
 
     @Test
     void removedEntryIsGone() {
-        some.put("a", 1);
+        cache.put("a", 1);
 
-        assertThat(some.remove("a")).contains(1);
-        assertThat(some.remove("a")).isEmpty();
+        assertThat(cache.remove("a")).contains(1);
+        assertThat(cache.remove("a")).isEmpty();
     }
 
     @Test
     void oldestEntryIsEvictedWhenFull() {
-        some.put("a", 1);
-        some.put("b", 2);
-        some.put("a", 3);
-        some.put("c", 4);
+        cache.put("a", 1);
+        cache.put("b", 2);
+        cache.put("a", 3);
+        cache.put("c", 4);
 
-        assertThat(some.get("b")).isEmpty();
-        assertThat(some.get("a")).contains(3);
-        assertThat(some.get("c")).contains(4);
-        assertThat(some.forgotten()).isOne();
-        assertThat(some.forgotten()).isZero();
+        assertThat(cache.get("b")).isEmpty();
+        assertThat(cache.get("a")).contains(3);
+        assertThat(cache.get("c")).contains(4);
+        assertThat(cache.drainEvictionCount()).isOne();
+        assertThat(cache.drainEvictionCount()).isZero();
     }
 
     @Test
     void expiredEntriesAreEvictedOnInsert() {
-        some.put("a", 1);
+        cache.put("a", 1);
         now += 10;
-        some.put("b", 2);
+        cache.put("b", 2);
 
-        assertThat(some.size()).isOne();
-        assertThat(some.forgotten()).isOne();
+        assertThat(cache.size()).isOne();
+        assertThat(cache.drainEvictionCount()).isOne();
     }
 
     @Test
     void putIfNewSucceedsOncePerLifetime() {
-        assertThat(some.putIfNew("a", 1)).isTrue();
-        assertThat(some.putIfNew("a", 2)).isFalse();
-        assertThat(some.get("a")).contains(1);
+        assertThat(cache.putIfAbsent("a", 1)).isTrue();
+        assertThat(cache.putIfAbsent("a", 2)).isFalse();
+        assertThat(cache.get("a")).contains(1);
 
         now += 10;
 
-        assertThat(some.putIfNew("a", 3)).isTrue();
+        assertThat(cache.putIfAbsent("a", 3)).isTrue();
     }
 }

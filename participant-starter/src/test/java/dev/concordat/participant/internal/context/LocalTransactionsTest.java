@@ -48,7 +48,7 @@ class LocalTransactionsTest {
     }
 
     @AfterEach
-    void nothingIsLeftOnTheThread() {
+    void assertThreadIsClean() {
         Local last = new Local();
         manager.beforeBegin(last);
         manager.afterCommit(last, null);
@@ -84,7 +84,7 @@ class LocalTransactionsTest {
         manager.afterCommit(local, null);
     }
 
-    private static LocalTransactions.Begun innermost() {
+    private static LocalTransactions.LocalTransaction innermost() {
         return LocalTransactions.innermost().orElseThrow();
     }
 
@@ -104,7 +104,7 @@ class LocalTransactionsTest {
     @Test
     void suspendingTransactionIsIndependentAndTheOuterResumes() {
         Local outer = begin(manager);
-        LocalTransactions.Begun first = innermost();
+        LocalTransactions.LocalTransaction first = innermost();
         Local inner = begin(manager);
 
         assertThat(innermost().isIndependent()).isTrue();
@@ -127,12 +127,12 @@ class LocalTransactionsTest {
     @Test
     void requiresNewIsIndependentOfTheCurrentScope() {
         try (BranchScope.Binding bound = scope.bind();
-                RequiresNew.Asked asked = RequiresNew.isAsked()) {
+                RequiresNew.Mark requests = RequiresNew.mark()) {
             Local local = begin(manager);
             assertThat(innermost().isIndependent()).isTrue();
             end(manager, local);
 
-            try (RequiresNew.Asked none = RequiresNew.isNotAsked()) {
+            try (RequiresNew.Mark none = RequiresNew.clearMark()) {
                 Local other = begin(manager);
                 assertThat(innermost().isIndependent()).isFalse();
                 end(manager, other);
@@ -142,7 +142,7 @@ class LocalTransactionsTest {
 
     @Test
     void requiresNewDeclaredBeforeTheScopeBeginsBelongsToIt() {
-        try (RequiresNew.Asked asked = RequiresNew.isAsked();
+        try (RequiresNew.Mark requests = RequiresNew.mark();
                 BranchScope.Binding bound = scope.bind()) {
             Local local = begin(manager);
             assertThat(innermost().isIndependent()).isFalse();
@@ -153,7 +153,7 @@ class LocalTransactionsTest {
     @Test
     void requiresNewInACallIsIndependentOnlyIfNested() {
         try (BranchScope.Binding bound = scopeOfCall().bind();
-                RequiresNew.Asked asked = RequiresNew.isAsked()) {
+                RequiresNew.Mark requests = RequiresNew.mark()) {
             Local entry = begin(manager);
             assertThat(innermost().isIndependent()).isFalse();
             Local inner = begin(manager);
@@ -169,7 +169,7 @@ class LocalTransactionsTest {
             try (BranchScope.Binding bound = each.bind()) {
                 Local rollingBack = begin(manager);
                 manager.beforeRollback(rollingBack);
-                try (RequiresNew.Asked asked = RequiresNew.isAsked()) {
+                try (RequiresNew.Mark requests = RequiresNew.mark()) {
                     Local callback = begin(manager);
                     assertThat(innermost().isIndependent()).isTrue();
                     end(manager, callback);
@@ -184,7 +184,7 @@ class LocalTransactionsTest {
         try (BranchScope.Binding bound = scope.bind()) {
             Local committing = begin(manager);
             manager.beforeCommit(committing);
-            try (RequiresNew.Asked asked = RequiresNew.isAsked()) {
+            try (RequiresNew.Mark requests = RequiresNew.mark()) {
                 Local callback = begin(manager);
                 assertThat(innermost().isIndependent()).isFalse();
                 end(manager, callback);
@@ -205,7 +205,7 @@ class LocalTransactionsTest {
         end(manager, outer);
     }
 
-    private static Optional<String> doomed(LocalTransactions manager, BiConsumer<LocalTransactions, Local> ending) {
+    private static Optional<String> abortCause(LocalTransactions manager, BiConsumer<LocalTransactions, Local> ending) {
         BranchScope scope = scope();
         try (BranchScope.Binding bound = scope.bind()) {
             ending.accept(manager, begin(manager));
@@ -221,23 +221,23 @@ class LocalTransactionsTest {
 
     @Test
     void rollbackBeforeTheFirstStatementForcesAnAbort() {
-        assertThat(doomed(manager, LocalTransactionsTest::rollBack)).contains("rolled-back");
-        assertThat(doomed(manager, (itself, local) -> itself.afterCommit(local, new IllegalStateException("invalid"))))
+        assertThat(abortCause(manager, LocalTransactionsTest::rollBack)).contains("rolled-back");
+        assertThat(abortCause(manager, (itself, local) -> itself.afterCommit(local, new IllegalStateException("invalid"))))
                 .contains("rolled-back");
-        assertThat(doomed(manager, LocalTransactionsTest::end)).isEmpty();
+        assertThat(abortCause(manager, LocalTransactionsTest::end)).isEmpty();
     }
 
     @Test
     void emptyJdbcRollbackAbortsOnlyAfterAPreparedCall() {
         LocalTransactions plain = new LocalTransactions(() -> true, false);
 
-        assertThat(doomed(plain, LocalTransactionsTest::rollBack)).isEmpty();
-        assertThat(doomed(plain, (itself, local) -> {
+        assertThat(abortCause(plain, LocalTransactionsTest::rollBack)).isEmpty();
+        assertThat(abortCause(plain, (itself, local) -> {
                     called(Vote.READ_ONLY);
                     rollBack(itself, local);
                 }))
                 .isEmpty();
-        assertThat(doomed(plain, (itself, local) -> {
+        assertThat(abortCause(plain, (itself, local) -> {
                     called(Vote.PREPARED);
                     rollBack(itself, local);
                 }))
@@ -247,15 +247,15 @@ class LocalTransactionsTest {
     private static void called(Vote vote) {
         BranchRegistry registry = BranchScope.current().orElseThrow().branches();
         BranchId call = registry.openCall();
-        registry.answered(
+        registry.recordResponse(
                 call, new BranchesHeader(List.of(new BranchesHeader.Entry(call, new ParticipantName("hotel"), vote))));
     }
 
     @Test
     void rollbackOutsideTheGlobalTransactionDoesNotAbort() {
-        assertThat(doomed(new LocalTransactions(() -> false, true), LocalTransactionsTest::rollBack))
+        assertThat(abortCause(new LocalTransactions(() -> false, true), LocalTransactionsTest::rollBack))
                 .isEmpty();
-        assertThat(doomed(manager, (itself, outer) -> {
+        assertThat(abortCause(manager, (itself, outer) -> {
                     rollBack(itself, begin(itself));
                     end(itself, outer);
                 }))
@@ -321,7 +321,7 @@ class LocalTransactionsTest {
     @Test
     void transactionThatEndedWithoutNotificationIsForgotten() {
         Local outer = begin(manager);
-        LocalTransactions.Begun first = innermost();
+        LocalTransactions.LocalTransaction first = innermost();
         Local silent = begin(manager);
         silent.completed = true;
 

@@ -26,7 +26,7 @@ class OpenTasksTest {
         binding.close();
     }
 
-    private String doom() {
+    private String abortCause() {
         return registry.rollbackOnly().map(AbortCause::reason).orElse("none");
     }
 
@@ -37,7 +37,7 @@ class OpenTasksTest {
 
         scope.awaitTasks();
 
-        assertThat(doom()).isEqualTo("unfinished-work");
+        assertThat(abortCause()).isEqualTo("unfinished-work");
     }
 
     @Test
@@ -66,17 +66,17 @@ class OpenTasksTest {
 
         scope.awaitTasks();
 
-        assertThat(doom()).isEqualTo("unfinished-work");
+        assertThat(abortCause()).isEqualTo("unfinished-work");
     }
 
     @Test
     void anotherThreadCanQueryTheScopeAfterTheWait() throws Exception {
         scope.awaitTasks();
 
-        assertThat(CompletableFuture.supplyAsync(scope::hasHandedOver).get(20, TimeUnit.SECONDS))
+        assertThat(CompletableFuture.supplyAsync(scope::wasPropagated).get(20, TimeUnit.SECONDS))
                 .isFalse();
-        assertThat(scope.hasHandedOver()).isFalse();
-        assertThat(CompletableFuture.supplyAsync(scope::hasHandedOver).get(20, TimeUnit.SECONDS))
+        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(CompletableFuture.supplyAsync(scope::wasPropagated).get(20, TimeUnit.SECONDS))
                 .isFalse();
     }
 }

@@ -44,27 +44,27 @@ class PropagatingExecutorTest {
 
     @Test
     void scheduledWorkRunsOutsideAndCannotWriteWhileTheScopeIsOpen() {
-        List<Optional<BranchScope>> strayed = new ArrayList<>();
-        Runnable later = PropagatingExecutor.later(() -> {
+        List<Optional<BranchScope>> strayScope = new ArrayList<>();
+        Runnable later = PropagatingExecutor.wrapScheduled(() -> {
             seen.add(BranchScope.current());
-            strayed.add(BranchScope.strayedFrom());
+            strayScope.add(BranchScope.strayThreadOrigin());
         });
         BranchScope.Binding elsewhere = BranchScope.bindNone();
 
         later.run();
-        assertThat(BranchScope.strayedFrom()).isEmpty();
+        assertThat(BranchScope.strayThreadOrigin()).isEmpty();
         scope.branches().seal();
         later.run();
 
         elsewhere.close();
         assertThat(seen).containsExactly(Optional.empty(), Optional.empty());
-        assertThat(strayed).containsExactly(Optional.of(scope), Optional.empty());
+        assertThat(strayScope).containsExactly(Optional.of(scope), Optional.empty());
         assertThat(BranchScope.current()).contains(scope);
     }
 
     @Test
     void failingScheduledWorkRestoresItsThread() {
-        Runnable later = PropagatingExecutor.later(() -> {
+        Runnable later = PropagatingExecutor.wrapScheduled(() -> {
             throw new IllegalStateException("failed");
         });
 
@@ -77,8 +77,8 @@ class PropagatingExecutorTest {
         BranchScope.Binding outside = BranchScope.bindNone();
         Runnable work = () -> {};
 
-        assertThat(PropagatingExecutor.later(work)).isSameAs(work);
-        assertThat(PropagatingExecutor.task(work)).isSameAs(work);
+        assertThat(PropagatingExecutor.wrapScheduled(work)).isSameAs(work);
+        assertThat(PropagatingExecutor.wrap(work)).isSameAs(work);
         outside.close();
     }
 
@@ -107,21 +107,21 @@ class PropagatingExecutorTest {
         TransactionExecution local = local();
         TransactionExecution other = local();
         manager.beforeBegin(local);
-        LocalTransactions.Begun begun = LocalTransactions.innermost().orElseThrow();
+        LocalTransactions.LocalTransaction localTransaction = LocalTransactions.innermost().orElseThrow();
         ContextSnapshot inside = ContextSnapshot.capture().orElseThrow();
         manager.afterCommit(local, null);
         manager.beforeBegin(other);
-        LocalTransactions.Begun another = LocalTransactions.innermost().orElseThrow();
+        LocalTransactions.LocalTransaction another = LocalTransactions.innermost().orElseThrow();
         manager.afterCommit(other, null);
 
-        assertThat(ContextSnapshot.comesFrom(begun)).isFalse();
+        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isFalse();
         BranchScope.Binding first = inside.begin();
-        ContextSnapshot further = ContextSnapshot.capture().orElseThrow();
-        assertThat(ContextSnapshot.comesFrom(begun)).isTrue();
+        ContextSnapshot extra = ContextSnapshot.capture().orElseThrow();
+        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isTrue();
         first.close();
-        BranchScope.Binding second = further.begin();
-        assertThat(ContextSnapshot.comesFrom(begun)).isTrue();
-        assertThat(ContextSnapshot.comesFrom(another)).isFalse();
+        BranchScope.Binding second = extra.begin();
+        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isTrue();
+        assertThat(ContextSnapshot.isSubmittedFrom(another)).isFalse();
         second.close();
     }
 

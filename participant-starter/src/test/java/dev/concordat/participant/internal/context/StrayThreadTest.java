@@ -37,9 +37,9 @@ class StrayThreadTest {
     @Test
     void threadStartedInAScopeWithoutTheContextIsStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
-            assertThat(onNewThread(BranchScope::strayedFrom)).containsSame(scope);
-            assertThat(onNewThread(() -> onNewThread(BranchScope::strayedFrom))).containsSame(scope);
-            assertThat(BranchScope.strayedFrom()).isEmpty();
+            assertThat(onNewThread(BranchScope::strayThreadOrigin)).containsSame(scope);
+            assertThat(onNewThread(() -> onNewThread(BranchScope::strayThreadOrigin))).containsSame(scope);
+            assertThat(BranchScope.strayThreadOrigin()).isEmpty();
         }
     }
 
@@ -62,13 +62,13 @@ class StrayThreadTest {
     @Test
     void boundThreadIsNotStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
-            Optional<BranchScope> strayed = onNewThread(() -> {
+            Optional<BranchScope> strayScope = onNewThread(() -> {
                 try (BranchScope.Binding carried = scope.bind()) {
                     Guards.WRITES.rejectStrayThread();
-                    return BranchScope.strayedFrom();
+                    return BranchScope.strayThreadOrigin();
                 }
             });
-            assertThat(strayed).isEmpty();
+            assertThat(strayScope).isEmpty();
         }
     }
 
@@ -76,20 +76,20 @@ class StrayThreadTest {
     void threadStartedWhileTheScopeIsSuspendedIsNotStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind();
                 BranchScope.Binding aside = BranchScope.bindNone()) {
-            assertThat(onNewThread(BranchScope::strayedFrom)).isEmpty();
+            assertThat(onNewThread(BranchScope::strayThreadOrigin)).isEmpty();
         }
     }
 
     @Test
     void pooledThreadIsStrayOnlyWhileItsOriginalScopeIsOpen() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
-            assertThat(pool.submit(BranchScope::strayedFrom).get()).containsSame(scope);
+            assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).containsSame(scope);
         }
-        assertThat(pool.submit(BranchScope::strayedFrom).get()).containsSame(scope);
+        assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).containsSame(scope);
 
         scope.branches().seal();
 
-        assertThat(pool.submit(BranchScope::strayedFrom).get()).isEmpty();
+        assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).isEmpty();
     }
 
     @Test
@@ -99,7 +99,7 @@ class StrayThreadTest {
                     return "";
                 }))
                 .doesNotThrowAnyException();
-        assertThat(BranchScope.strayedFrom()).isEmpty();
+        assertThat(BranchScope.strayThreadOrigin()).isEmpty();
     }
 
     private static <T> T onNewThread(Callable<T> work) throws Exception {

@@ -29,7 +29,7 @@ class WaitingCallbacksTest {
     private final AtomicLong now = new AtomicLong();
     private final CallbackThreads threads = new CallbackThreads(1, 1, Duration.ofSeconds(5));
     private final DeferredCallbacks callbacks = new DeferredCallbacks(threads, Duration.ofHours(1), now::get);
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private final CountDownLatch fired = new CountDownLatch(1);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -53,25 +53,25 @@ class WaitingCallbacksTest {
         threads.close();
     }
 
-    private final class Sends implements TransactionSynchronization {
+    private final class RecordingCallback implements TransactionSynchronization {
 
         private final String name;
 
-        Sends(String name) {
+        RecordingCallback(String name) {
             this.name = name;
         }
 
         @Override
         public void afterCommit() {
-            synchronized (heard) {
-                heard.add(name);
+            synchronized (received) {
+                received.add(name);
             }
         }
 
         @Override
         public void afterCompletion(int status) {
-            synchronized (heard) {
-                heard.add(name + " " + status);
+            synchronized (received) {
+                received.add(name + " " + status);
             }
             if (name.equals("last")) {
                 fired.countDown();
@@ -87,33 +87,33 @@ class WaitingCallbacksTest {
 
     @Test
     void completedCallbackDoesNotBlockTheOthers() throws Exception {
-        TransactionSynchronizationManager.registerSynchronization(new Sends("first"));
-        TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("first"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("last"));
         callbacks.defer(KEY);
 
         rollBack(0);
-        assertThat(heard).containsExactly("first 1");
+        assertThat(received).containsExactly("first 1");
         callbacks.fire(KEY, true);
 
         assertThat(fired.await(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(heard).containsExactly("first 1", "last", "last 0");
+        assertThat(received).containsExactly("first 1", "last", "last 0");
     }
 
     @Test
     void callbackThatGotTheOutcomeGetsNoLocalRollback() throws Exception {
-        TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("last"));
         callbacks.defer(KEY);
         callbacks.fire(KEY, false);
         assertThat(fired.await(20, TimeUnit.SECONDS)).isTrue();
 
         rollBack(0);
 
-        assertThat(heard).containsExactly("last 1");
+        assertThat(received).containsExactly("last 1");
     }
 
     @Test
     void deferredCallbackIsNotDeferredTwice() {
-        TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("last"));
         callbacks.defer(KEY);
         List<TransactionSynchronization> held = TransactionSynchronizationManager.getSynchronizations();
 
@@ -124,12 +124,12 @@ class WaitingCallbacksTest {
 
     @Test
     void warnsOnlyAboutDroppedCallbacks() {
-        TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("last"));
         callbacks.defer(KEY);
         assertThat(log.list).isEmpty();
 
         now.addAndGet(Duration.ofHours(1).toNanos());
-        TransactionSynchronizationManager.registerSynchronization(new Sends("next"));
+        TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("next"));
         callbacks.defer(key("2"));
 
         assertThat(log.list)
@@ -145,7 +145,7 @@ class WaitingCallbacksTest {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         callbacks.fire(KEY, true);
-        threads.run(() -> {
+        threads.trySubmit(() -> {
             running.countDown();
             try {
                 gate.await();
@@ -157,7 +157,7 @@ class WaitingCallbacksTest {
         for (String branch : List.of("1", "2")) {
             TransactionSynchronizationManager.clearSynchronization();
             TransactionSynchronizationManager.initSynchronization();
-            TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
+            TransactionSynchronizationManager.registerSynchronization(new RecordingCallback("last"));
             callbacks.defer(key(branch));
         }
 

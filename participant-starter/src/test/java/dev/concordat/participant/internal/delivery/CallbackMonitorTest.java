@@ -22,17 +22,17 @@ class CallbackMonitorTest {
 
     @Test
     void namesTheFixForRejectedCallbacksUntilOneSucceeds() {
-        monitor.received(403);
+        monitor.onCallback(403);
         assertThat(problem()).contains(URL, "403", "CSRF", "concordat.participant.token");
 
-        monitor.received(200);
+        monitor.onCallback(200);
         assertThat(problem()).isNull();
     }
 
     @Test
     void unauthorizedRequestIsNoProblemWhileNothingIsOutstanding() {
         backlog = false;
-        monitor.received(401);
+        monitor.onCallback(401);
 
         assertThat(problem()).isNull();
     }
@@ -42,20 +42,20 @@ class CallbackMonitorTest {
         probed = 404;
         assertThat(problem()).as("none is due").isNull();
 
-        monitor.expect();
+        monitor.expectCallback();
         assertThat(problem()).contains("404", "concordat.participant.url");
     }
 
     @Test
     void aCallbackThatWentToAnotherInstanceIsNoProblem() {
-        monitor.expect();
+        monitor.expectCallback();
 
         assertThat(problem()).isNull();
     }
 
     @Test
     void reportsAUrlAtWhichNothingListens() {
-        monitor.expect();
+        monitor.expectCallback();
         probed = CallbackProbe.NO_CONNECTION;
 
         assertThat(problem()).contains("nothing listens there");

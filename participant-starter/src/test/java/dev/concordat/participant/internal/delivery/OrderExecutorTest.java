@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 
 class OrderExecutorTest {
 
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final BranchKey KEY =
             new BranchKey(TransactionId.parse("01M7Z7XPR86ETKJ6S7PJAK3ES7"), new BranchId("1"));
 
     private final ResourceRouter resource = mock();
-    private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, BOUND);
+    private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, LIMIT);
     private final OrderExecutor executor =
             new OrderExecutor(phaseTwo, OwningCluster.STANDARD, "i-1", ObservationRegistry.NOOP);
 
@@ -46,9 +46,9 @@ class OrderExecutorTest {
         phaseTwo.close();
     }
 
-    private void databaseReturns(OrderResult answer) {
+    private void databaseReturns(OrderResult response) {
         when(resource.lane(any())).thenReturn("db");
-        when(resource.carryOut(any(), any())).thenReturn(answer);
+        when(resource.carryOut(any(), any())).thenReturn(response);
     }
 
     private static PollOrder order(String action, String cluster, @Nullable String instance) {
@@ -59,8 +59,8 @@ class OrderExecutorTest {
     @Test
     void repeatedOrderChecksTheDatabaseAfterSharingACommitOnce() {
         databaseReturns(new OrderResult(CommitResult.HAZARD, "gone"));
-        executor.expect(List.of(KEY));
-        assertThat(executor.commitOwn(List.of(KEY), BOUND)).isFalse();
+        executor.expectOwnCommit(List.of(KEY));
+        assertThat(executor.commitOwn(List.of(KEY), LIMIT)).isFalse();
         assertThat(executor.execute(order("commit", "concordat", null)))
                 .extracting(BranchResult::result)
                 .containsExactly("hazard");
@@ -75,7 +75,7 @@ class OrderExecutorTest {
     @Test
     void anExpectedBranchIsNotCommittedByAnAbort() {
         databaseReturns(new OrderResult(AbortResult.DONE, null));
-        executor.expect(List.of(KEY));
+        executor.expectOwnCommit(List.of(KEY));
 
         assertThat(executor.execute(order("abort", "concordat", null))).hasSize(1);
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollOrder;
@@ -28,24 +28,24 @@ import tools.jackson.databind.json.JsonMapper;
 class OrderPollerTest {
 
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Duration BOUND = Duration.ofSeconds(20);
-    private static final Answer CLOSED = new Answer(0, "");
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Response CLOSED = new Response(0, "");
 
     private final StubCoordinator first = new StubCoordinator();
     private final StubCoordinator second = new StubCoordinator();
-    private final BlockingQueue<Answer> responses = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> slowOrder = new CompletableFuture<>();
     private final OrderPoller poller = new OrderPoller(
             new CoordinatorClient(new CoordinatorSettings(
-                            List.of(URI.create(first.url()), URI.create(second.url())), null, BOUND, BOUND, BOUND))
+                            List.of(URI.create(first.url()), URI.create(second.url())), null, LIMIT, LIMIT, LIMIT))
                     .polls(),
             new ParticipantName("bank"),
             "i-1",
             this::execute);
 
     OrderPollerTest() {
-        first.behave(this::respond);
-        second.behave(this::respond);
+        first.respondWith(this::respond);
+        second.respondWith(this::respond);
     }
 
     @AfterEach
@@ -65,19 +65,19 @@ class OrderPollerTest {
         return List.of(new BranchResult("T", "1", "done", null));
     }
 
-    private Answer respond(StubCoordinator.Request request) {
+    private Response respond(StubCoordinator.Request request) {
         try {
             return request.body().contains("timeout")
-                    ? Objects.requireNonNullElse(responses.poll(BOUND.toSeconds(), TimeUnit.SECONDS), CLOSED)
-                    : new Answer(200, "{}");
+                    ? Objects.requireNonNullElse(responses.poll(LIMIT.toSeconds(), TimeUnit.SECONDS), CLOSED)
+                    : new Response(200, "{}");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CLOSED;
         }
     }
 
-    private static Answer order(String id) {
-        return new Answer(
+    private static Response order(String id) {
+        return new Response(
                 200,
                 JSON.writeValueAsString(new PollResponse(new PollOrder(id, "commit", "concordat", List.of(), null))));
     }
@@ -89,7 +89,7 @@ class OrderPollerTest {
     }
 
     private static PollRequest report(StubCoordinator at, String order) {
-        return await().atMost(BOUND)
+        return await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(
                         () -> polls(at).stream()
@@ -108,7 +108,7 @@ class OrderPollerTest {
             assertThat(report(first, "o" + i).results()).hasSize(1);
         }
 
-        await().atMost(BOUND).untilAsserted(() -> assertThat(polls(first))
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(polls(first))
                 .as("two open polls and ten reports")
                 .hasSize(12));
     }
@@ -125,17 +125,17 @@ class OrderPollerTest {
 
     @Test
     void aLostResponseIsFollowedByAPollOfTheSameSlotAtTheNextNode() {
-        first.behave(request -> CLOSED);
+        first.respondWith(request -> CLOSED);
 
         poller.start();
 
-        await().atMost(BOUND).until(() -> !polls(second).isEmpty());
+        await().atMost(LIMIT).until(() -> !polls(second).isEmpty());
         assertThat(polls(first)).containsOnly(polls(second).get(0));
     }
 
     @Test
     void resultsAreSentAgainWhenTheirRequestFails() {
-        first.behave(request -> request.body().contains("results") ? CLOSED : respond(request));
+        first.respondWith(request -> request.body().contains("results") ? CLOSED : respond(request));
         responses.add(order("a"));
 
         poller.start();
@@ -155,24 +155,24 @@ class OrderPollerTest {
     @Test
     void aNewLeaderGetsAPollWhileTheOldOneHangs() {
         poller.start();
-        await().atMost(BOUND).until(() -> polls(first).size() == 1);
+        await().atMost(LIMIT).until(() -> polls(first).size() == 1);
 
         poller.reconnect();
 
-        await().atMost(BOUND)
+        await().atMost(LIMIT)
                 .untilAsserted(() ->
                         assertThat(polls(first)).extracting(PollRequest::slot).containsExactly(0, 1));
     }
 
     @Test
     void aProbeFetchesTheOrderFromAnotherNodeAndPollingMovesThere() {
-        first.behave(request -> {
+        first.respondWith(request -> {
             slowOrder.join();
             return CLOSED;
         });
         responses.add(order("a"));
         poller.start();
-        await().atMost(BOUND).until(() -> polls(first).size() == 1);
+        await().atMost(LIMIT).until(() -> polls(first).size() == 1);
 
         poller.probe();
 
@@ -184,10 +184,10 @@ class OrderPollerTest {
     void stoppingWaitsForTheResultsOfAnOrderInProgress() throws InterruptedException {
         responses.add(order("slow"));
         poller.start();
-        await().atMost(BOUND).until(() -> polls(first).size() == 2);
+        await().atMost(LIMIT).until(() -> polls(first).size() == 2);
         var unused = slowOrder.completeOnTimeout(null, 100, TimeUnit.MILLISECONDS);
 
-        poller.stop(BOUND);
+        poller.stop(LIMIT);
 
         assertThat(polls(first)).anyMatch(poll -> "slow".equals(poll.order()));
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.Backlog;
+import dev.concordat.participant.internal.client.ParticipantBacklog;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -21,7 +21,7 @@ class ShutdownDrainTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     private final List<PreparedBranch> prepared = new ArrayList<>();
-    private final Deque<Backlog> backlogs = new ArrayDeque<>();
+    private final Deque<ParticipantBacklog> backlogs = new ArrayDeque<>();
 
     private final ShutdownDrain drain = new ShutdownDrain(
             () -> prepared.stream().map(PreparedBranch::branch).toList(),
@@ -37,7 +37,7 @@ class ShutdownDrainTest {
     }
 
     private void report(int branches, String... instances) {
-        backlogs.add(new Backlog(branches, Set.of(instances)));
+        backlogs.add(new ParticipantBacklog(branches, Set.of(instances)));
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 class DiscoveryClientTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
-    private static final Map<String, String> OURS = Map.of(ServiceEntry.CLUSTER, "concordat");
+    private static final Map<String, String> METADATA = Map.of(ServiceEntry.CLUSTER, "concordat");
 
     private final StubCoordinator first = new StubCoordinator();
     private final StubCoordinator second = new StubCoordinator();
@@ -80,10 +80,10 @@ class DiscoveryClientTest {
 
     @Test
     void requestInFlightFindsTheReplacementOfItsOnlyNode() {
-        registry.list(entry(first, OURS));
+        registry.list(entry(first, METADATA));
         CoordinatorClient client = client(List.of());
         first.close();
-        registry.list(entry(second, OURS));
+        registry.list(entry(second, METADATA));
 
         assertThat(inquire(client)).isTrue();
         assertThat(client.urls()).containsExactly(URI.create(second.url()));
@@ -91,7 +91,7 @@ class DiscoveryClientTest {
 
     @Test
     void keepsTheLastListWhileTheRegistryIsEmptyOrDown() {
-        registry.list(entry(first, OURS));
+        registry.list(entry(first, METADATA));
         NodeSource source = source(List.of());
         CoordinatorClient client = client(source);
         registry.instances = () -> {
@@ -107,9 +107,9 @@ class DiscoveryClientTest {
 
     @Test
     void entryOutsideTheAllowedHostsGetsNoRequest() {
-        registry.list(entry(first, OURS), entry(second, OURS));
+        registry.list(entry(first, METADATA), entry(second, METADATA));
         CoordinatorClient client = client(List.of(URI.create(first.url()).getAuthority()));
-        first.behave(StubCoordinator::refusing);
+        first.respondWith(StubCoordinator::refusing);
 
         assertThat(client.outcomes(List.of(), Duration.ofMillis(400))).isEmpty();
         assertThat(first.requests()).isNotEmpty();
@@ -122,7 +122,7 @@ class DiscoveryClientTest {
 
         registry.list(entry(second, Map.of(ServiceEntry.CLUSTER, "other")));
         assertThat(nodes.get()).isEmpty();
-        registry.list(entry(first, OURS), entry(second, Map.of()));
+        registry.list(entry(first, METADATA), entry(second, Map.of()));
         assertThat(nodes.get()).containsExactly(URI.create(first.url()));
         registry.list(entry(second, Map.of()));
         assertThat(nodes.get()).isEmpty();
@@ -130,11 +130,11 @@ class DiscoveryClientTest {
 
     @Test
     void newNodeThatFormsItsOwnClusterIsNotUsedAndStopsNothing() {
-        first.behave(alone("n1"));
-        second.behave(alone("n2"));
-        registry.list(entry(first, OURS));
+        first.respondWith(alone("n1"));
+        second.respondWith(alone("n2"));
+        registry.list(entry(first, METADATA));
         CoordinatorClient client = client(List.of());
-        registry.list(entry(first, OURS), entry(second, OURS));
+        registry.list(entry(first, METADATA), entry(second, METADATA));
         awaitReads(client, 3);
 
         assertThat(client.urls()).containsExactly(URI.create(first.url()));
@@ -144,11 +144,11 @@ class DiscoveryClientTest {
 
     @Test
     void workingNodeIsNotDroppedForADeadOne() {
-        first.behave(alone("n1"));
+        first.respondWith(alone("n1"));
         second.close();
-        registry.list(entry(first, OURS), entry(second, OURS));
+        registry.list(entry(first, METADATA), entry(second, METADATA));
         CoordinatorClient client = client(List.of());
-        registry.list(entry(second, OURS));
+        registry.list(entry(second, METADATA));
         awaitReads(client, registry.reads.get() + 2);
 
         assertThat(client.urls()).contains(URI.create(first.url()));
@@ -162,11 +162,11 @@ class DiscoveryClientTest {
                 .hasMessageContaining("no DiscoveryClient");
     }
 
-    private static Function<StubCoordinator.Request, StubCoordinator.Answer> alone(String node) {
+    private static Function<StubCoordinator.Request, StubCoordinator.Response> alone(String node) {
         String view =
                 "{\"node\":\"%1$s\",\"leader\":\"%1$s\",\"term\":1,\"members\":[{\"node\":\"%1$s\"}]}".formatted(node);
         return request -> request.path().equals("/v1/cluster")
-                ? new StubCoordinator.Answer(200, view)
+                ? new StubCoordinator.Response(200, view)
                 : StubCoordinator.committing(request);
     }
 

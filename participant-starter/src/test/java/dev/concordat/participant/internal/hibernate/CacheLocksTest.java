@@ -129,7 +129,7 @@ class CacheLocksTest {
         return factory.getStatistics().getDomainDataRegionStatistics(region).getHitCount();
     }
 
-    private void isThere() {
+    private void givenStoredNote() {
         local(session -> session.persist(new Note(1, "old")));
         assertThat(isCached(NOTES)).isTrue();
         assertThat(isCached(TAGS)).isTrue();
@@ -148,7 +148,7 @@ class CacheLocksTest {
 
     @Test
     void repeatedlyChangedEntityIsNotCachedBeforeTheOutcome() {
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> branch = inBranch(session -> {
             Note note = session.find(Note.class, 1L);
             note.text = "once";
@@ -164,7 +164,7 @@ class CacheLocksTest {
 
     @Test
     void deletedEntityIsNotCachedBeforeTheOutcome() {
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> branch = inBranch(session -> session.remove(session.find(Note.class, 1L)));
 
         // Until its outcome, a branch's deletions are invisible to other transactions.
@@ -182,7 +182,7 @@ class CacheLocksTest {
 
     @Test
     void aChangedCollectionIsNotCachedBeforeTheOutcome() {
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> branch =
                 inBranch(session -> session.find(Note.class, 1L).tags.add("new"));
 
@@ -193,7 +193,7 @@ class CacheLocksTest {
 
     @Test
     void aCollectionThatWasReplacedIsNotCachedBeforeTheOutcome() {
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> branch =
                 inBranch(session -> session.find(Note.class, 1L).tags = new HashSet<>());
 
@@ -204,7 +204,7 @@ class CacheLocksTest {
 
     @Test
     void queriesAreExecutedAgainAfterTheCommit() {
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> branch = inBranch(session -> session.find(Note.class, 1L).text = "new");
         query();
         assertThat(queryIsCached()).isTrue();
@@ -243,7 +243,7 @@ class CacheLocksTest {
 
     @Test
     void cacheIsUnaffectedOutsideAGlobalTransaction() {
-        isThere();
+        givenStoredNote();
         TransactionSynchronizationManager.initSynchronization();
         long before = hits(NOTES);
 
@@ -257,7 +257,7 @@ class CacheLocksTest {
     @Test
     void suspendedTransactionKeepsItsLocksApartFromTheInnerOne() {
         local(session -> session.persist(new Note(2, "other")));
-        isThere();
+        givenStoredNote();
         List<TransactionSynchronization> outer = inBranch(session -> session.find(Note.class, 1L).text = "outer");
         outer.forEach(TransactionSynchronization::suspend);
         List<TransactionSynchronization> inner = inBranch(session -> session.find(Note.class, 2L).text = "inner");

@@ -25,7 +25,7 @@ class RedirectTest {
     })
     void theMethodFollowsTheStatus(String method, int status, String next, boolean keepsBody) {
         assertThat(Redirect.of(method, HERE, status, "/other")).hasValueSatisfying(redirect -> {
-            assertThat(redirect.address()).isEqualTo(URI.create("http://hotel:8080/other"));
+            assertThat(redirect.uri()).isEqualTo(URI.create("http://hotel:8080/other"));
             assertThat(redirect.method()).isEqualTo(next);
             assertThat(redirect.keepsBody()).isEqualTo(keepsBody || method.equals("GET"));
         });
@@ -49,11 +49,11 @@ class RedirectTest {
         Redirect elsewhere = Redirect.of("POST", HERE, 303, "http://other/b").orElseThrow();
         Redirect here = Redirect.of("POST", HERE, 307, "/b").orElseThrow();
 
-        assertThat(elsewhere.carries("Authorization")).isFalse();
-        assertThat(elsewhere.carries("Content-Type")).isFalse();
-        assertThat(elsewhere.carries("Accept")).isTrue();
-        assertThat(here.carries("authorization")).isTrue();
-        assertThat(here.carries("Content-Type")).isTrue();
-        assertThat(here.carries("Host")).isFalse();
+        assertThat(elsewhere.forwardsHeader("Authorization")).isFalse();
+        assertThat(elsewhere.forwardsHeader("Content-Type")).isFalse();
+        assertThat(elsewhere.forwardsHeader("Accept")).isTrue();
+        assertThat(here.forwardsHeader("authorization")).isTrue();
+        assertThat(here.forwardsHeader("Content-Type")).isTrue();
+        assertThat(here.forwardsHeader("Host")).isFalse();
     }
 }

@@ -53,14 +53,14 @@ class AbortRetriesTest {
         coordinator.close();
     }
 
-    private StubCoordinator.Answer accept(Request request) {
+    private StubCoordinator.Response accept(Request request) {
         accepted.add(request);
         return StubCoordinator.committing(request);
     }
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(GlobalTransactionOptions.DEFAULTS);
-        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 
@@ -72,11 +72,11 @@ class AbortRetriesTest {
 
     @Test
     void abortIsDeliveredWithItsBranchesWhenTheCoordinatorReturns() {
-        coordinator.behave(StubCoordinator::refusing);
+        coordinator.respondWith(StubCoordinator::refusing);
         BranchScope scope = prepared();
-        initiator.abandon(scope, new IllegalStateException("failed"));
+        initiator.abortAfterFailure(scope, new IllegalStateException("failed"));
 
-        coordinator.behave(this::accept);
+        coordinator.respondWith(this::accept);
 
         awaitAbortOf(scope.transaction());
         assertThat(accepted).anySatisfy(request -> assertThat(request.body()).contains("\"participant\":\"travel\""));
@@ -84,7 +84,7 @@ class AbortRetriesTest {
 
     @Test
     void unknownCommitOutcomeIsFollowedByAnAbort() {
-        coordinator.behave(
+        coordinator.respondWith(
                 request -> request.path().endsWith("/abort") ? accept(request) : StubCoordinator.proxying(request));
         BranchScope scope = prepared();
 
@@ -97,8 +97,8 @@ class AbortRetriesTest {
     void abortThatIsAlwaysRejectedDoesNotBlockOthers() {
         TransactionId rejected = ids.next();
         TransactionId other = ids.next();
-        coordinator.behave(request -> request.path().contains(rejected.value())
-                ? new StubCoordinator.Answer(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
+        coordinator.respondWith(request -> request.path().contains(rejected.value())
+                ? new StubCoordinator.Response(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
                 : accept(request));
 
         retries.add(rejected, "failed", List.of(), LONG);
@@ -109,7 +109,7 @@ class AbortRetriesTest {
 
     @Test
     void expiredAbortIsDropped() {
-        coordinator.behave(this::accept);
+        coordinator.respondWith(this::accept);
         TransactionId expired = ids.next();
         TransactionId current = ids.next();
 
@@ -122,7 +122,7 @@ class AbortRetriesTest {
 
     @Test
     void queueHoldsTenThousandAborts() {
-        coordinator.behave(StubCoordinator::refusing);
+        coordinator.respondWith(StubCoordinator::refusing);
         AbortRetries standard = new AbortRetries(client);
 
         long queued = IntStream.rangeClosed(0, 10_000)
@@ -135,13 +135,13 @@ class AbortRetriesTest {
 
     @Test
     void queueIsBoundedAndShutdownDeliversIt() {
-        coordinator.behave(StubCoordinator::refusing);
+        coordinator.respondWith(StubCoordinator::refusing);
         TransactionId first = ids.next();
         TransactionId second = ids.next();
         assertThat(retries.add(first, "failed", List.of(), LONG)).isTrue();
         assertThat(retries.add(second, "failed", List.of(), LONG)).isTrue();
         assertThat(retries.add(ids.next(), "failed", List.of(), LONG)).isFalse();
-        coordinator.behave(this::accept);
+        coordinator.respondWith(this::accept);
 
         retries.close(LONG);
 

@@ -35,7 +35,7 @@ import org.mockito.Mockito;
 class AnnotatedCallTest {
 
     private final Desk desk = new Desk();
-    private final Noting template = new Noting();
+    private final RecordingTemplate template = new RecordingTemplate();
     private final GlobalTransactionalInterceptor interceptor =
             new GlobalTransactionalInterceptor(new GlobalTransactionalSource(), () -> template);
 
@@ -67,7 +67,7 @@ class AnnotatedCallTest {
     }
 
     /** Runs the work in a scope, and records how it ended. */
-    private static class Noting implements GlobalTransactionTemplate {
+    private static class RecordingTemplate implements GlobalTransactionTemplate {
 
         final List<String> ends = new ArrayList<>();
         Duration time = Duration.ofSeconds(20);
@@ -79,13 +79,13 @@ class AnnotatedCallTest {
         @Override
         public <T extends @Nullable Object, E extends Throwable> T execute(
                 GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-            BranchScope made = new BranchScope(
+            BranchScope created = new BranchScope(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                     BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                     time,
                     System::nanoTime);
-            scope = made;
-            BranchScope.Binding binding = bound ? made.bind() : BranchScope.bindNone();
+            scope = created;
+            BranchScope.Binding binding = bound ? created.bind() : BranchScope.bindNone();
             try {
                 T result = callback.execute(GlobalTransactionContext.current().orElse(null));
                 ends.add("returned");
@@ -99,15 +99,15 @@ class AnnotatedCallTest {
         }
 
         String abortCause() {
-            BranchScope made = scope;
-            return made == null
+            BranchScope created = scope;
+            return created == null
                     ? ""
-                    : made.branches().rollbackOnly().map(AbortCause::detail).orElse("none");
+                    : created.branches().rollbackOnly().map(AbortCause::detail).orElse("none");
         }
     }
 
     @AfterEach
-    void calm() {
+    void clearInterrupt() {
         Thread.interrupted();
     }
 
@@ -134,10 +134,10 @@ class AnnotatedCallTest {
 
     @Test
     void theDecisionWaitsForAFutureThatIsNotDone() throws Throwable {
-        CompletableFuture<String> coming = new CompletableFuture<>();
+        CompletableFuture<String> pending = new CompletableFuture<>();
         FutureTask<@Nullable Object> call = new FutureTask<>(() -> {
             try {
-                return call("book", coming);
+                return call("book", pending);
             } catch (Throwable thrown) {
                 throw new ExecutionException(thrown);
             }
@@ -149,9 +149,9 @@ class AnnotatedCallTest {
                 .until(() -> caller.getState() == Thread.State.TIMED_WAITING || call.isDone());
         assertThat(template.ends).isEmpty();
 
-        coming.complete("done");
+        pending.complete("done");
 
-        assertThat(call.get()).isSameAs(coming);
+        assertThat(call.get()).isSameAs(pending);
         assertThat(template.ends).containsExactly("returned");
     }
 

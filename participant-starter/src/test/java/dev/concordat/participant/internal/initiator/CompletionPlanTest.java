@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.initiator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.initiator.CompletionPlan.Step;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
@@ -26,12 +26,12 @@ class CompletionPlanTest {
 
         @Test
         void completesWithoutARequestIfNothingIsPrepared() {
-            assertThat(CompletionPlan.of(new Conclusion.Nothing(List.of()))).isEqualTo(new Step.Completed());
+            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(List.of()))).isEqualTo(new Step.Completed());
         }
 
         @Test
         void abortsTheBranchesOfFailedCallsAndCompletes() {
-            assertThat(CompletionPlan.of(new Conclusion.Nothing(BRANCHES)))
+            assertThat(CompletionPlan.of(new CompletionIntent.NothingToCommit(BRANCHES)))
                     .isInstanceOfSatisfying(
                             Step.CleanUp.class,
                             cleanUp -> assertThat(cleanUp.abort().branches()).isEqualTo(BRANCHES));
@@ -39,19 +39,19 @@ class CompletionPlanTest {
 
         @Test
         void branchListIsCommittedUnchanged() {
-            assertThat(CompletionPlan.of(new Conclusion.Commit(BRANCHES))).isEqualTo(new Step.Commit(BRANCHES));
+            assertThat(CompletionPlan.of(new CompletionIntent.Commit(BRANCHES))).isEqualTo(new Step.Commit(BRANCHES));
         }
 
         @Test
         void abortIsSentForPossiblyPreparedBranches() {
-            Conclusion.Abort abort = new Conclusion.Abort(CAUSE, BRANCHES, true);
+            CompletionIntent.Abort abort = new CompletionIntent.Abort(CAUSE, BRANCHES, true);
 
             assertThat(CompletionPlan.of(abort)).isEqualTo(new Step.Abort(abort));
         }
 
         @Test
         void noAbortIsSentIfNothingCanBePrepared() {
-            assertThat(CompletionPlan.of(new Conclusion.Abort(CAUSE, List.of(), false)))
+            assertThat(CompletionPlan.of(new CompletionIntent.Abort(CAUSE, List.of(), false)))
                     .isEqualTo(new Step.Aborted("requested", "the work failed"));
         }
     }
@@ -75,7 +75,7 @@ class CompletionPlanTest {
             Step step = after(new CommitReply.NothingDecided("503"));
 
             AbortCause cause = new AbortCause("coordinator-unavailable", "503");
-            assertThat(step).isEqualTo(new Step.Abort(new Conclusion.Abort(cause, BRANCHES, true)));
+            assertThat(step).isEqualTo(new Step.Abort(new CompletionIntent.Abort(cause, BRANCHES, true)));
         }
 
         @Test
@@ -110,7 +110,7 @@ class CompletionPlanTest {
         }
 
         private static Step after(CommitReply reply) {
-            return CompletionPlan.afterAbort(new Conclusion.Abort(CAUSE, BRANCHES, true), reply);
+            return CompletionPlan.afterAbort(new CompletionIntent.Abort(CAUSE, BRANCHES, true), reply);
         }
     }
 }

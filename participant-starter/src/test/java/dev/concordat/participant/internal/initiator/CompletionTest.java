@@ -16,7 +16,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -82,23 +82,23 @@ class CompletionTest {
             this.branch = scope.branches().openLocal();
             this.vote = vote;
             this.detail = detail;
-            scope.branches().joined(branch, branch, "travel-0", LocalWork.UNKNOWN);
-            scope.stays(this);
+            scope.branches().recordJoin(branch, branch, "travel-0", LocalWork.UNKNOWN);
+            scope.addEnlistment(this);
         }
 
         @Override
-        public Voted vote() {
+        public VoteResult vote() {
             ends.add("voted");
-            return new Voted(branch, vote, detail);
+            return new VoteResult(branch, vote, detail);
         }
 
         @Override
-        public void end(End how) {
-            ends.add(how.name());
+        public void end(Outcome outcome) {
+            ends.add(outcome.name());
         }
     }
 
-    private List<String> asked() {
+    private List<String> requests() {
         return coordinator.decisions().stream()
                 .map(request -> request.path().substring(request.path().lastIndexOf('/') + 1))
                 .toList();
@@ -112,7 +112,7 @@ class CompletionTest {
         initiator.complete(scope);
 
         assertThat(held.ends).containsExactly("voted");
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
         assertThat(coordinator.decisions().get(0).body())
                 .contains("\"prepared\"")
                 .doesNotContain("instance");
@@ -126,7 +126,7 @@ class CompletionTest {
         assertThatThrownBy(() -> initiator.complete(scope))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("a constraint failed");
-        assertThat(asked()).doesNotContain("commit");
+        assertThat(requests()).doesNotContain("commit");
     }
 
     @Test
@@ -138,7 +138,7 @@ class CompletionTest {
         assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(held.ends).containsExactly("ABORTED");
-        assertThat(asked()).doesNotContain("commit");
+        assertThat(requests()).doesNotContain("commit");
     }
 
     @Test
@@ -146,7 +146,7 @@ class CompletionTest {
         BranchScope scope = initiator.begin(OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
 
-        initiator.abandon(scope, new IllegalStateException("failed"));
+        initiator.abortAfterFailure(scope, new IllegalStateException("failed"));
 
         assertThat(held.ends).containsExactly("ABORTED");
     }
@@ -165,13 +165,13 @@ class CompletionTest {
 
     @Test
     void onlyAnUnconfirmedAbortIsLogged() {
-        initiator.abandon(prepared(), new IllegalStateException("failed"));
-        coordinator.behave(request -> new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
-        initiator.abandon(prepared(), new IllegalStateException("failed"));
+        initiator.abortAfterFailure(prepared(), new IllegalStateException("failed"));
+        coordinator.respondWith(request -> new Response(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
+        initiator.abortAfterFailure(prepared(), new IllegalStateException("failed"));
         assertThat(log.list).extracting(ILoggingEvent::getLevel).doesNotContain(Level.WARN);
 
-        coordinator.behave(StubCoordinator::refusing);
-        initiator(Duration.ofMillis(300)).abandon(prepared(), new IllegalStateException("failed"));
+        coordinator.respondWith(StubCoordinator::refusing);
+        initiator(Duration.ofMillis(300)).abortAfterFailure(prepared(), new IllegalStateException("failed"));
 
         assertThat(log.list)
                 .filteredOn(event -> event.getLevel() == Level.WARN)
@@ -183,7 +183,7 @@ class CompletionTest {
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(OPTIONS);
-        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 }

@@ -16,7 +16,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
@@ -72,10 +72,10 @@ class CoordinatedTransactionTemplateTest {
     /** Has the effect of a local transaction that prepares. */
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
     }
 
-    private List<String> asked() {
+    private List<String> requests() {
         return coordinator.decisions().stream()
                 .map(request -> request.path().substring(request.path().lastIndexOf('/') + 1))
                 .toList();
@@ -90,7 +90,7 @@ class CoordinatedTransactionTemplateTest {
         });
 
         assertThat(result).isEqualTo("done");
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
         assertThat(BranchScope.current()).isEmpty();
     }
 
@@ -102,7 +102,7 @@ class CoordinatedTransactionTemplateTest {
                 }))
                 .hasMessage("failed");
 
-        assertThat(asked()).containsExactly("abort");
+        assertThat(requests()).containsExactly("abort");
         assertThat(BranchScope.current()).isEmpty();
     }
 
@@ -114,12 +114,12 @@ class CoordinatedTransactionTemplateTest {
                 }))
                 .hasMessage("checked");
 
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @Test
     void threadIsUnboundBeforeTheDecisionIsRequested() {
-        coordinator.behave(request -> new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
 
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
                     prepare();
@@ -133,7 +133,7 @@ class CoordinatedTransactionTemplateTest {
     @Test
     void failureCarriesTheScopesHint() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
-                    BranchScope.current().orElseThrow().hint("its own rows are prepared");
+                    BranchScope.current().orElseThrow().setHint("its own rows are prepared");
                     throw new IllegalStateException("failed");
                 }))
                 .satisfies(thrown ->
@@ -154,7 +154,7 @@ class CoordinatedTransactionTemplateTest {
             return "done";
         });
 
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @Test
@@ -165,11 +165,11 @@ class CoordinatedTransactionTemplateTest {
                                 throw new IllegalStateException("failed");
                             }))
                             .hasMessage("failed");
-                    return assertThat(doom()).contains("joined work failed: java.lang.IllegalStateException");
+                    return assertThat(abortCause()).contains("joined work failed: java.lang.IllegalStateException");
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class);
 
-        assertThat(asked()).containsExactly("abort");
+        assertThat(requests()).containsExactly("abort");
     }
 
     @Test
@@ -179,7 +179,7 @@ class CoordinatedTransactionTemplateTest {
                         throw new IOException("checked");
                     }))
                     .hasMessage("checked");
-            return assertThat(doom()).isEqualTo(Optional.empty());
+            return assertThat(abortCause()).isEqualTo(Optional.empty());
         });
     }
 
@@ -191,11 +191,11 @@ class CoordinatedTransactionTemplateTest {
                 prepare();
                 return assertThat(id(inner)).isNotEqualTo(id(outer));
             });
-            assertThat(asked()).containsExactly("commit");
+            assertThat(requests()).containsExactly("commit");
             return assertThat(currentId()).isEqualTo(id(outer));
         });
 
-        assertThat(asked()).containsExactly("commit", "commit");
+        assertThat(requests()).containsExactly("commit", "commit");
     }
 
     @ParameterizedTest
@@ -257,7 +257,7 @@ class CoordinatedTransactionTemplateTest {
             return "done";
         });
 
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @Test
@@ -300,7 +300,7 @@ class CoordinatedTransactionTemplateTest {
                 .hasMessage("failed");
         Mockito.verify(entities).clear();
 
-        coordinator.behave(request -> new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
                     prepare();
                     return "done";
@@ -326,7 +326,7 @@ class CoordinatedTransactionTemplateTest {
         Mockito.verify(entities, Mockito.never()).clear();
     }
 
-    private static Optional<String> doom() {
+    private static Optional<String> abortCause() {
         return BranchScope.current()
                 .flatMap(scope -> scope.branches().rollbackOnly())
                 .map(AbortCause::detail);

@@ -11,7 +11,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -69,11 +69,11 @@ class InitiatorTest {
     }
 
     private static BranchScope prepared(BranchScope scope) {
-        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 
-    private List<String> asked() {
+    private List<String> requests() {
         return coordinator.decisions().stream()
                 .map(request -> request.path().substring(request.path().lastIndexOf('/') + 1))
                 .toList();
@@ -91,14 +91,14 @@ class InitiatorTest {
 
     @Test
     void prepareModeComesFromOptionsOrSettings() {
-        assertThat(initiator.begin(OPTIONS).prepare()).isEqualTo(PrepareMode.ON_REQUEST);
-        assertThat(initiator(BUDGET, PrepareMode.ON_RETURN).begin(OPTIONS).prepare())
+        assertThat(initiator.begin(OPTIONS).prepareMode()).isEqualTo(PrepareMode.ON_REQUEST);
+        assertThat(initiator(BUDGET, PrepareMode.ON_RETURN).begin(OPTIONS).prepareMode())
                 .isEqualTo(PrepareMode.ON_RETURN);
-        assertThat(initiator.begin(OPTIONS.withPrepare(Prepare.ON_RETURN)).prepare())
+        assertThat(initiator.begin(OPTIONS.withPrepare(Prepare.ON_RETURN)).prepareMode())
                 .isEqualTo(PrepareMode.ON_RETURN);
         assertThat(initiator(BUDGET, PrepareMode.ON_RETURN)
                         .begin(OPTIONS.withPrepare(Prepare.ON_REQUEST))
-                        .prepare())
+                        .prepareMode())
                 .isEqualTo(PrepareMode.ON_REQUEST);
     }
 
@@ -120,16 +120,16 @@ class InitiatorTest {
     void preparedBranchesAreCommittedByOneRequest() {
         initiator.complete(prepared(initiator.begin(OPTIONS)));
 
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @Test
     void completedCommitNeedsNoSecondRequest() {
-        Initiator patient = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
+        Initiator longTimeout = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
 
-        patient.complete(prepared(patient.begin(OPTIONS)));
+        longTimeout.complete(prepared(longTimeout.begin(OPTIONS)));
 
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     /**
@@ -138,12 +138,12 @@ class InitiatorTest {
      */
     @Test
     void awaitsCompletionAfterTheDecisionWhenConfigured() {
-        Initiator patient = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
-        coordinator.behave(request -> request.body().contains("\"completion\"")
+        Initiator longTimeout = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
+        coordinator.respondWith(request -> request.body().contains("\"completion\"")
                 ? StubCoordinator.refusing(request)
-                : new Answer(200, "{\"status\":\"committing\",\"decision\":\"commit\"}"));
+                : new Response(200, "{\"status\":\"committing\",\"decision\":\"commit\"}"));
 
-        patient.complete(prepared(patient.begin(OPTIONS)));
+        longTimeout.complete(prepared(longTimeout.begin(OPTIONS)));
 
         assertThat(coordinator.decisions().get(0).body()).contains("\"await\":\"decision\"");
         assertThat(coordinator.decisions().get(1).body())
@@ -153,22 +153,22 @@ class InitiatorTest {
 
     @Test
     void reportsTheCoordinatorsAbort() {
-        coordinator.behave(request ->
-                new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"vote-refused\"}"));
+        coordinator.respondWith(request ->
+                new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"vote-refused\"}"));
 
         assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("vote-refused");
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @Test
     void inconclusiveResponseLeavesTheOutcomeUnknown() {
-        coordinator.behave(request -> new Answer(200, "{}"));
+        coordinator.respondWith(request -> new Response(200, "{}"));
 
         assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
                 .isInstanceOf(UnknownOutcomeException.class);
-        assertThat(asked()).containsExactly("commit");
+        assertThat(requests()).containsExactly("commit");
     }
 
     @ParameterizedTest
@@ -179,8 +179,8 @@ class InitiatorTest {
         "400, invalid-request, coordinator-rejected"
     })
     void permanentRejectionIsNotReportedAsTransient(int status, String problem, String reason) {
-        coordinator.behave(request -> request.path().endsWith("/commit")
-                ? new StubCoordinator.Answer(status, "{\"type\":\"urn:concordat:problem:" + problem + "\"}")
+        coordinator.respondWith(request -> request.path().endsWith("/commit")
+                ? new StubCoordinator.Response(status, "{\"type\":\"urn:concordat:problem:" + problem + "\"}")
                 : StubCoordinator.committing(request));
 
         assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
@@ -190,12 +190,12 @@ class InitiatorTest {
 
     @Test
     void aCommitThatWasRefusedEverywhereIsAborted() {
-        coordinator.behave(StubCoordinator::refusing);
+        coordinator.respondWith(StubCoordinator::refusing);
 
         assertThatThrownBy(() -> initiator(SHORT, PrepareMode.ON_RETURN).complete(prepared(initiator.begin(OPTIONS))))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("coordinator-unavailable");
-        assertThat(asked()).contains("commit").endsWith("abort");
+        assertThat(requests()).contains("commit").endsWith("abort");
     }
 
     /**
@@ -203,7 +203,7 @@ class InitiatorTest {
      */
     @Test
     void failsImmediatelyIfRetryAfterExceedsTheDeadline() {
-        coordinator.behave(request -> request.path().endsWith("/commit")
+        coordinator.respondWith(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.overloaded(10)
                 : StubCoordinator.committing(request));
         BranchScope scope = prepared(initiator.begin(OPTIONS.withTimeout(Duration.ofMillis(1_200))));
@@ -212,7 +212,7 @@ class InitiatorTest {
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("coordinator-unavailable")
                 .hasMessageContaining("503");
-        assertThat(asked()).containsExactly("commit", "abort");
+        assertThat(requests()).containsExactly("commit", "abort");
     }
 
     @Test
@@ -222,20 +222,20 @@ class InitiatorTest {
         assertThatThrownBy(() -> initiator.complete(scope))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("deadline-passed");
-        assertThat(asked()).containsExactly("abort");
+        assertThat(requests()).containsExactly("abort");
     }
 
     @Test
     void abortsTheBranchesOfFailedCallsAndCompletes() {
         BranchScope scope = initiator.begin(OPTIONS);
         scope.branches()
-                .failed(
+                .recordErrorResponse(
                         scope.branches().openCall(),
                         BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
 
         initiator.complete(scope);
 
-        assertThat(asked()).containsExactly("abort");
+        assertThat(requests()).containsExactly("abort");
         assertThat(coordinator.decisions().get(0).body())
                 .contains("nothing-to-commit")
                 .contains("ledger");
@@ -245,9 +245,9 @@ class InitiatorTest {
     void failedWorkIsAbortedAndOnlyItsFailureIsThrown() {
         IllegalStateException failure = new IllegalStateException("f\u00e4iled");
 
-        initiator.abandon(prepared(initiator.begin(OPTIONS)), failure);
+        initiator.abortAfterFailure(prepared(initiator.begin(OPTIONS)), failure);
 
-        assertThat(asked()).containsExactly("abort");
+        assertThat(requests()).containsExactly("abort");
         assertThat(coordinator.decisions().get(0).body())
                 .contains("requested: the initiator's work failed: java.lang.IllegalStateException");
         assertThat(failure.getSuppressed()).isEmpty();
@@ -255,17 +255,17 @@ class InitiatorTest {
 
     @Test
     void failureBeforeAnyPrepareSendsNoRequest() {
-        initiator.abandon(initiator.begin(OPTIONS), new IllegalStateException("failed"));
+        initiator.abortAfterFailure(initiator.begin(OPTIONS), new IllegalStateException("failed"));
 
         assertThat(coordinator.requests()).isEmpty();
     }
 
     @Test
     void commitDespiteFailedWorkIsAddedToTheFailure() {
-        coordinator.behave(request -> new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
         IllegalStateException failure = new IllegalStateException("failed");
 
-        initiator.abandon(prepared(initiator.begin(OPTIONS)), failure);
+        initiator.abortAfterFailure(prepared(initiator.begin(OPTIONS)), failure);
 
         assertThat(failure.getSuppressed()).singleElement().isInstanceOf(UnknownOutcomeException.class);
     }

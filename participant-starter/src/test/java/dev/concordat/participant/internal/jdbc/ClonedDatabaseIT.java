@@ -8,7 +8,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -30,20 +30,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClonedDatabaseIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final LocalPostgres server = LocalPostgres.start();
     private final Database database = server.createDatabase();
-    private final Bench original = new Bench(database);
+    private final JdbcFixture original = new JdbcFixture(database);
     private LocalPostgres cloneServer;
-    private Bench clone;
+    private JdbcFixture clone;
     private PooledService service;
 
     @BeforeAll
     void start() {
         original.execute("create table note (text text primary key)");
         cloneServer = server.startClone();
-        clone = new Bench(cloneServer.copyOf(database));
+        clone = new JdbcFixture(cloneServer.copyOf(database));
         service = new PooledService(Map.of("a", database, "aAgain", database, "b", cloneServer.copyOf(database)));
     }
 
@@ -92,10 +92,10 @@ class ClonedDatabaseIT {
     void recoversBranchesThatAReleasedVersionPreparedInTheClone(boolean tagged) throws SQLException {
         BranchKey key = PooledService.newKey(tagged ? "1." + originTag() : "1");
         clone.execute("begin; " + insert("released " + tagged) + "; "
-                + PostgresParts.publicFence().insertWork(Bench.OWNER, key) + "; prepare transaction '"
-                + new Gid(Bench.OWNER, key, BOUND).format() + "'");
+                + PostgresTestSupport.publicFence().insertWork(JdbcFixture.OWNER, key) + "; prepare transaction '"
+                + new Gid(JdbcFixture.OWNER, key, LIMIT).format() + "'");
 
-        await().atMost(BOUND).untilAsserted(() -> {
+        await().atMost(LIMIT).untilAsserted(() -> {
             service.health();
             assertThat(service.resource().inDoubt())
                     .extracting(PreparedBranch::branch)
@@ -118,14 +118,14 @@ class ClonedDatabaseIT {
         cloneServer.stop();
         cloneServer.restart();
 
-        BranchKey after = await().atMost(BOUND)
+        BranchKey after = await().atMost(LIMIT)
                 .ignoreExceptions()
                 .until(() -> service.call(insert("after"), "b"), branches -> branches.size() == 1)
                 .get(0);
         for (BranchKey key : List.of(before, after)) {
-            Object result = await().atMost(BOUND)
+            Object result = await().atMost(LIMIT)
                     .ignoreExceptions()
-                    .until(() -> service.send(Order.COMMIT, key), answer -> answer != CommitResult.RETRY);
+                    .until(() -> service.send(Order.COMMIT, key), response -> response != CommitResult.RETRY);
             assertThat(result).isEqualTo(CommitResult.DONE);
         }
         assertThat(clone.notes()).contains("before", "after");
@@ -133,9 +133,9 @@ class ClonedDatabaseIT {
 
     @Test
     void refusesABranchInACloneThatPhaseTwoDoesNotReach() {
-        Bench misdirected = new Bench(cloneServer.copyOf(database), original.plain());
+        JdbcFixture misdirected = new JdbcFixture(cloneServer.copyOf(database), original.plain());
 
-        assertThatThrownBy(() -> misdirected.inBranch(connection -> Bench.execute(connection, insert("lost"))))
+        assertThatThrownBy(() -> misdirected.inBranch(connection -> JdbcFixture.execute(connection, insert("lost"))))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("only a copy of it");
     }

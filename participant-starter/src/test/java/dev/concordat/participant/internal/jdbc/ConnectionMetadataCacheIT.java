@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests identifying the database behind a connection, against a real server. */
 class ConnectionMetadataCacheIT {
 
-    private final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
+    private final ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
     private final Database database = PostgresServer.shared().createDatabase();
 
     @Test
@@ -24,12 +24,12 @@ class ConnectionMetadataCacheIT {
         try (Connection one = database.connect();
                 Connection two = database.connect();
                 Connection other = PostgresServer.shared().createDatabase().connect()) {
-            DatabaseIdentity identity = introductions.of(one).database();
+            DatabaseIdentity identity = metadataCache.of(one).database();
 
-            assertThat(introductions.of(two).database()).isEqualTo(identity);
-            assertThat(introductions.of(other).database().server()).isEqualTo(identity.server());
-            assertThat(introductions.of(other).database()).isNotEqualTo(identity);
-            assertThat(introductions.of(other).database().tag()).isNotEqualTo(identity.tag());
+            assertThat(metadataCache.of(two).database()).isEqualTo(identity);
+            assertThat(metadataCache.of(other).database().server()).isEqualTo(identity.server());
+            assertThat(metadataCache.of(other).database()).isNotEqualTo(identity);
+            assertThat(metadataCache.of(other).database().tag()).isNotEqualTo(identity.tag());
             assertThat(identity.tag()).matches("d[0-9a-z]{5}");
         }
     }
@@ -37,10 +37,10 @@ class ConnectionMetadataCacheIT {
     @Test
     void connectionIsQueriedOnce() throws Exception {
         try (Connection connection = database.connect()) {
-            ConnectionMetadata first = introductions.of(connection);
+            ConnectionMetadata first = metadataCache.of(connection);
             execute(connection, "set lock_timeout = '7s'");
 
-            assertThat(introductions.of(connection)).isSameAs(first);
+            assertThat(metadataCache.of(connection)).isSameAs(first);
             assertThat(first.role()).isEqualTo(database.user());
             assertThat(first.superuser()).isFalse();
             assertThat(first.lockTimeout()).isEqualTo("0");
@@ -55,7 +55,7 @@ class ConnectionMetadataCacheIT {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             connection.setAutoCommit(false);
 
-            introductions.of(connection);
+            metadataCache.of(connection);
             execute(other, "insert into seen values (1)");
 
             assertThat(connection.getAutoCommit()).isFalse();
@@ -70,7 +70,7 @@ class ConnectionMetadataCacheIT {
             connection.setAutoCommit(false);
             execute(connection, "insert into kept values (1)");
 
-            introductions.of(connection);
+            metadataCache.of(connection);
             connection.rollback();
 
             assertThat(count(connection, "kept")).isZero();
@@ -86,13 +86,13 @@ class ConnectionMetadataCacheIT {
             try (Connection one = first.connect();
                     Connection two = first.connect();
                     Connection other = second.connect()) {
-                DatabaseIdentity identity = introductions.of(one).database();
+                DatabaseIdentity identity = metadataCache.of(one).database();
                 two.setAutoCommit(false);
                 execute(two, "create table open_here (id int)");
 
                 assertThat(identity.server()).startsWith("started ");
-                assertThat(introductions.of(two).database()).isEqualTo(identity);
-                assertThat(introductions.of(other).database()).isNotEqualTo(identity);
+                assertThat(metadataCache.of(two).database()).isEqualTo(identity);
+                assertThat(metadataCache.of(other).database()).isNotEqualTo(identity);
                 assertThat(count(two, "open_here")).isZero();
             }
         }

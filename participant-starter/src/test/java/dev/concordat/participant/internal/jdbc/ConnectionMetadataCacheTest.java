@@ -14,16 +14,16 @@ class ConnectionMetadataCacheTest {
 
     private static final String ALLOWED = "has_function_privilege";
 
-    private final ScriptedDatabase server = new ScriptedDatabase("app").leadsTo(1, "app", false);
-    private final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
+    private final ScriptedDatabase server = new ScriptedDatabase("app").withIdentity(1, "app", false);
+    private final ConnectionMetadataCache metadataCache = new ConnectionMetadataCache();
     private final Connection connection = server.getConnection();
 
     @Test
     void connectionIsQueriedOnceAndOutsideAnyTransaction() throws SQLException {
         connection.setAutoCommit(false);
 
-        assertThat(introductions.of(connection).name()).isEqualTo("db1");
-        introductions.of(connection);
+        assertThat(metadataCache.of(connection).name()).isEqualTo("db1");
+        metadataCache.of(connection);
 
         assertThat(server.sent()).hasSize(1);
         assertThat(connection.getAutoCommit()).isFalse();
@@ -33,18 +33,18 @@ class ConnectionMetadataCacheTest {
 
     @Test
     void usesTheStartTimeIfTheIdentifierIsUnavailable() throws SQLException {
-        server.fails("pg_control_system", "42501");
+        server.failOn("pg_control_system", "42501");
 
-        introductions.of(connection);
+        metadataCache.of(connection);
 
         assertThat(server.sent()).hasSize(2).last().asString().contains("pg_postmaster_start_time");
     }
 
     @Test
     void otherFailuresArePropagated() {
-        server.fails("pg_control_system", "08006");
+        server.failOn("pg_control_system", "08006");
 
-        assertThatThrownBy(() -> introductions.of(connection)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> metadataCache.of(connection)).isInstanceOf(SQLException.class);
     }
 
     /** A failing query would fail the transaction. */
@@ -54,9 +54,9 @@ class ConnectionMetadataCacheTest {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
         }
-        server.says(ALLOWED, false);
+        server.returnValue(ALLOWED, false);
 
-        introductions.of(connection);
+        metadataCache.of(connection);
 
         assertThat(server.sent()).last().asString().contains("pg_postmaster_start_time");
         assertThat(server.sent()).noneMatch(sql -> sql.contains("from pg_catalog.pg_control_system())"));
@@ -68,16 +68,16 @@ class ConnectionMetadataCacheTest {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
         }
-        server.says(ALLOWED, true);
+        server.returnValue(ALLOWED, true);
 
-        introductions.of(connection);
+        metadataCache.of(connection);
 
         assertThat(server.sent()).last().asString().contains("from pg_catalog.pg_control_system())");
     }
 
     @Test
     void failsIfTheServerReturnsNoIdentity() {
-        assertThatThrownBy(() -> introductions.of(new ScriptedDatabase("app").getConnection()))
+        assertThatThrownBy(() -> metadataCache.of(new ScriptedDatabase("app").getConnection()))
                 .hasMessageContaining("did not return the identity of the database");
     }
 }

@@ -26,7 +26,7 @@ public final class CountingProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
     private final AtomicInteger roundTrips = new AtomicInteger();
-    private final AtomicBoolean answered = new AtomicBoolean(true);
+    private final AtomicBoolean responded = new AtomicBoolean(true);
     private final AtomicInteger statements = new AtomicInteger();
     private final List<String> texts = new CopyOnWriteArrayList<>();
 
@@ -65,7 +65,7 @@ public final class CountingProxy implements AutoCloseable {
 
     /** Resets the counts. Call it while nothing is in flight; the message that closes a connection gets no response. */
     public void reset() {
-        answered.set(true);
+        responded.set(true);
         roundTrips.set(0);
         statements.set(0);
         texts.clear();
@@ -79,21 +79,21 @@ public final class CountingProxy implements AutoCloseable {
                 client.setTcpNoDelay(true);
                 server.setTcpNoDelay(true);
                 start(() -> pumpRequests(client, server));
-                start(() -> pumpAnswers(server, client));
+                start(() -> pumpResponses(server, client));
             } catch (IOException closed) {
                 return;
             }
         }
     }
 
-    private void pumpAnswers(Socket from, Socket to) {
+    private void pumpResponses(Socket from, Socket to) {
         try (from;
                 to;
                 InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
             byte[] chunk = new byte[8_192];
             for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                answered.set(true);
+                responded.set(true);
                 out.write(chunk, 0, read);
                 out.flush();
             }
@@ -150,7 +150,7 @@ public final class CountingProxy implements AutoCloseable {
     }
 
     private void count(char type, byte[] body) {
-        if (answered.getAndSet(false)) {
+        if (responded.getAndSet(false)) {
             roundTrips.incrementAndGet();
         }
         switch (type) {

@@ -20,10 +20,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests which of several databases receives an order, and the result while one is unreachable. */
 @ExtendWith(OutputCaptureExtension.class)
-class DatabaseOrdersTest extends TwoDatabases {
+class DatabaseOrdersTest extends TwoDatabasesFixture {
 
-    private static void hasCommitted(ScriptedDatabase server) {
-        server.answers(
+    private static void givenCommitted(ScriptedDatabase server) {
+        server.returnRows(
                 "select kind", "kind", new Object[] {FenceKind.WORK.name().toLowerCase(Locale.ROOT)});
     }
 
@@ -31,7 +31,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     void orderGoesToTheDatabaseInTheBranchName() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        hasCommitted(stock);
+        givenCommitted(stock);
         BranchKey named = key("1." + new DatabaseIdentity("server", 2).tag());
         orders.sent().clear();
 
@@ -48,7 +48,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("stock", stock);
         assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.HAZARD);
 
-        hasCommitted(stock);
+        givenCommitted(stock);
 
         assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.DONE);
     }
@@ -57,20 +57,20 @@ class DatabaseOrdersTest extends TwoDatabases {
     void resultIsInconclusiveWhileADatabaseIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        stock.fails(WHO, "08006");
+        stock.failOn(IDENTITY_QUERY, "08006");
 
         assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.RETRY);
         assertThat(databases.resource().inDoubt()).isEmpty();
     }
 
-    private static void hasPrepared(ScriptedDatabase server, String role, BranchKey key) {
-        server.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
-            new Gid(Bench.OWNER, key, Duration.ZERO).format(), role, role, true, true, 5_000L
+    private static void givenPrepared(ScriptedDatabase server, String role, BranchKey key) {
+        server.returnRows("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            new Gid(JdbcFixture.OWNER, key, Duration.ZERO).format(), role, role, true, true, 5_000L
         });
     }
 
-    private static boolean hasSent(ScriptedDatabase server, String piece) {
-        return server.sent().stream().anyMatch(sql -> sql.startsWith(piece));
+    private static boolean hasSent(ScriptedDatabase server, String fragment) {
+        return server.sent().stream().anyMatch(sql -> sql.startsWith(fragment));
     }
 
     /** Each role may finish only its own branches. */
@@ -79,8 +79,8 @@ class DatabaseOrdersTest extends TwoDatabases {
         ScriptedDatabase reports = server(1, "reports", false);
         add("orders", orders);
         add("reports", reports);
-        hasPrepared(orders, "reports", key("1"));
-        hasPrepared(reports, "reports", key("1"));
+        givenPrepared(orders, "reports", key("1"));
+        givenPrepared(reports, "reports", key("1"));
 
         databases.resource().commit(key("1"));
 
@@ -93,8 +93,8 @@ class DatabaseOrdersTest extends TwoDatabases {
         ScriptedDatabase reports = server(1, "reports", false);
         add("orders", orders);
         add("reports", reports);
-        hasPrepared(reports, "reports", key("1"));
-        orders.fails(WHO, "08006");
+        givenPrepared(reports, "reports", key("1"));
+        orders.failOn(IDENTITY_QUERY, "08006");
 
         databases.resource().commit(key("1"));
 
@@ -105,8 +105,8 @@ class DatabaseOrdersTest extends TwoDatabases {
     void abortGoesToAllAndIsRetriedWhileOneIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        orders.says("insert into", 1);
-        stock.fails(WHO, "08006");
+        orders.returnValue("insert into", 1);
+        stock.failOn(IDENTITY_QUERY, "08006");
 
         assertThat(databases.resource().rollback(key("1")).result()).isEqualTo(AbortResult.RETRY);
 
@@ -117,7 +117,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     void unknownBranchGetsNoVoteWhileADatabaseIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        stock.fails(WHO, "08006");
+        stock.failOn(IDENTITY_QUERY, "08006");
 
         assertThatThrownBy(() -> databases.resource().vote(key("1"))).hasMessageContaining("unreachable");
     }
@@ -127,7 +127,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
         assertThatThrownBy(() -> databases.resource().withdraw(key("1"))).hasMessageContaining("is no longer known");
-        second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+        second.resource().branches().cacheGid(new Gid(JdbcFixture.OWNER, key("1"), Duration.ZERO));
 
         databases.resource().withdraw(key("1"));
 
@@ -138,7 +138,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     @Test
     void withdrawalGoesToTheOnlyDatabase() throws SQLException {
         add("orders", orders);
-        hasPrepared(orders, "app", key("1"));
+        givenPrepared(orders, "app", key("1"));
         orders.once();
 
         databases.resource().withdraw(key("1"));
@@ -150,7 +150,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     void databaseThatPreparedTheBranchIsTriedFirst() throws SQLException {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
-        second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+        second.resource().branches().cacheGid(new Gid(JdbcFixture.OWNER, key("1"), Duration.ZERO));
         orders.sent().clear();
 
         databases.resource().commit(key("1"));
@@ -167,21 +167,21 @@ class DatabaseOrdersTest extends TwoDatabases {
     void outageAndRecoveryAreEachLoggedOnce(CapturedOutput output) throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        stock.fails(WHO, "08006");
+        stock.failOn(IDENTITY_QUERY, "08006");
         databases.resource().inDoubt();
         databases.resource().commit(key("1"));
         databases.resource().rollback(key("1"));
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isOne();
 
-        stock.leadsTo(2, "app", false);
+        stock.withIdentity(2, "app", false);
         databases.resource().commit(key("1"));
-        stock.fails(WHO, "08006");
+        stock.failOn(IDENTITY_QUERY, "08006");
         databases.resource().commit(key("1"));
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(2);
 
-        stock.leadsTo(2, "app", false);
+        stock.withIdentity(2, "app", false);
         databases.resource().inDoubt();
-        stock.fails(WHO, "08006");
+        stock.failOn(IDENTITY_QUERY, "08006");
         databases.resource().inDoubt();
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(3);
     }
@@ -190,8 +190,8 @@ class DatabaseOrdersTest extends TwoDatabases {
     void abortIsDoneWhenAllDatabasesResponded() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        orders.answers("select kind", "kind", new Object[] {"tombstone"});
-        stock.answers("select kind", "kind", new Object[] {"tombstone"});
+        orders.returnRows("select kind", "kind", new Object[] {"tombstone"});
+        stock.returnRows("select kind", "kind", new Object[] {"tombstone"});
 
         assertThat(databases.resource().rollback(key("1")).result()).isEqualTo(AbortResult.DONE);
     }
@@ -208,7 +208,7 @@ class DatabaseOrdersTest extends TwoDatabases {
                 .as("its name says that it is here")
                 .isEqualTo(CommitResult.HAZARD);
 
-        databases.isMade("tenant");
+        databases.markCreated("tenant");
 
         assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.HAZARD);
     }

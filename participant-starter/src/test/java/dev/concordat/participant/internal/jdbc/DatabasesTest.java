@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.Databases.Home;
+import dev.concordat.participant.internal.jdbc.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -15,19 +15,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests which of several databases a connection belongs to, and the listing of their in-doubt branches. */
-class DatabasesTest extends TwoDatabases {
+class DatabasesTest extends TwoDatabasesFixture {
 
     @Test
     void connectionMapsToItsDatabaseWithATagIfThereAreSeveral() throws SQLException {
         ParticipatingDatabase home = add("orders", orders);
-        assertThat(databases.homeOf(orders.getConnection()))
+        assertThat(databases.locate(orders.getConnection()))
                 .isInstanceOfSatisfying(
-                        Home.At.class, at -> assertThat(at.tag()).isNull());
+                        Location.Found.class, found -> assertThat(found.tag()).isNull());
         add("stock", stock);
 
-        assertThat(databases.homeOf(orders.getConnection())).isInstanceOfSatisfying(Home.At.class, at -> {
-            assertThat(at.database()).isSameAs(home);
-            assertThat(at.tag()).isEqualTo(new DatabaseIdentity("server", 1).tag());
+        assertThat(databases.locate(orders.getConnection())).isInstanceOfSatisfying(Location.Found.class, found -> {
+            assertThat(found.database()).isSameAs(home);
+            assertThat(found.tag()).isEqualTo(new DatabaseIdentity("server", 1).tag());
         });
     }
 
@@ -35,11 +35,11 @@ class DatabasesTest extends TwoDatabases {
     void noBranchBeginsWherePhaseTwoCannotFinishIt() throws SQLException {
         add("orders", orders);
 
-        assertThat(databases.homeOf(stock.getConnection()))
-                .isInstanceOfSatisfying(Home.Nowhere.class, nowhere -> assertThat(nowhere.reason())
+        assertThat(databases.locate(stock.getConnection()))
+                .isInstanceOfSatisfying(Location.NotFound.class, notFound -> assertThat(notFound.reason())
                         .contains("'db2'", "does not reach"));
-        assertThat(databases.homeOf(server(1, "other", false).getConnection()))
-                .isInstanceOfSatisfying(Home.Nowhere.class, nowhere -> assertThat(nowhere.reason())
+        assertThat(databases.locate(server(1, "other", false).getConnection()))
+                .isInstanceOfSatisfying(Location.NotFound.class, notFound -> assertThat(notFound.reason())
                         .contains("'other'", "may not finish"));
     }
 
@@ -47,21 +47,21 @@ class DatabasesTest extends TwoDatabases {
     void aStandbyFinishesNothing() throws SQLException {
         add("replica", server(1, "app", true));
 
-        assertThat(databases.homeOf(orders.getConnection())).isInstanceOf(Home.Nowhere.class);
+        assertThat(databases.locate(orders.getConnection())).isInstanceOf(Location.NotFound.class);
     }
 
     @Test
     void databasesAreRecheckedForAnUnknownConnection() throws SQLException {
         ScriptedDatabase moved = server(7, "app", false);
         add("orders", moved);
-        moved.leadsTo(1, "app", false);
+        moved.withIdentity(1, "app", false);
 
-        assertThat(databases.homeOf(orders.getConnection())).isInstanceOf(Home.At.class);
+        assertThat(databases.locate(orders.getConnection())).isInstanceOf(Location.Found.class);
     }
 
     @Test
     void loginsAreRenewedBeforeAConnectionIsRefused() throws SQLException {
-        databases.renewBy(() -> {
+        databases.setLoginRefresher(() -> {
             try {
                 add("orders", orders);
             } catch (SQLException e) {
@@ -69,13 +69,13 @@ class DatabasesTest extends TwoDatabases {
             }
         });
 
-        assertThat(databases.homeOf(orders.getConnection())).isInstanceOf(Home.At.class);
+        assertThat(databases.locate(orders.getConnection())).isInstanceOf(Location.Found.class);
     }
 
     @Test
     void inDoubtBranchesAreUnknownIfAllDatabasesAreUnreachable() throws SQLException {
         add("orders", orders);
-        orders.fails(WHO, "08006");
+        orders.failOn(IDENTITY_QUERY, "08006");
 
         assertThatThrownBy(databases.resource()::inDoubt).isInstanceOf(RuntimeException.class);
     }
@@ -87,9 +87,9 @@ class DatabasesTest extends TwoDatabases {
         assertThat(databases.all()).isEmpty();
     }
 
-    private static void hasPrepared(ScriptedDatabase server, String role, BranchKey key) {
-        server.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
-            new Gid(Bench.OWNER, key, Duration.ZERO).format(), role, role, true, true, 5_000L
+    private static void givenPrepared(ScriptedDatabase server, String role, BranchKey key) {
+        server.returnRows("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            new Gid(JdbcFixture.OWNER, key, Duration.ZERO).format(), role, role, true, true, 5_000L
         });
     }
 
@@ -99,10 +99,10 @@ class DatabasesTest extends TwoDatabases {
         ParticipatingDatabase first = add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
         assertThat(databases.all()).containsExactly(first, second);
-        hasPrepared(orders, "app", key("1"));
-        hasPrepared(stock, "app", key("2"));
-        stock.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
-            new Gid(Bench.OWNER, key("2"), Duration.ZERO).format(), "app", "app", true, true, 6_000L
+        givenPrepared(orders, "app", key("1"));
+        givenPrepared(stock, "app", key("2"));
+        stock.returnRows("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            new Gid(JdbcFixture.OWNER, key("2"), Duration.ZERO).format(), "app", "app", true, true, 6_000L
         });
 
         assertThat(databases.resource().inDoubt())
@@ -113,12 +113,12 @@ class DatabasesTest extends TwoDatabases {
     @Test
     void checkWithoutOwnBranchesSkipsTheInDoubtQuery() throws SQLException {
         ParticipatingDatabase database = add("orders", orders);
-        assertThat(database.mayWait()).as("nobody has looked yet").isTrue();
+        assertThat(database.mayHavePreparedBranches()).as("nobody has looked yet").isTrue();
 
-        database.saw(List.of("somebody's"));
-        assertThat(database.mayWait()).isFalse();
+        database.recordScan(List.of("somebody's"));
+        assertThat(database.mayHavePreparedBranches()).isFalse();
 
-        database.saw(List.of("somebody's", new Gid(Bench.OWNER, key("1"), Duration.ZERO).format()));
-        assertThat(database.mayWait()).isTrue();
+        database.recordScan(List.of("somebody's", new Gid(JdbcFixture.OWNER, key("1"), Duration.ZERO).format()));
+        assertThat(database.mayHavePreparedBranches()).isTrue();
     }
 }

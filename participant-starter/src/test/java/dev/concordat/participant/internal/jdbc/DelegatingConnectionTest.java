@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that every call on a connection reaches the delegate and returns its result. */
 class DelegatingConnectionTest {
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> calls = new ArrayList<>();
 
-    private static @Nullable Object answer(Class<?> type, boolean yes) {
+    private static @Nullable Object sampleValue(Class<?> type, boolean yes) {
         if (type == boolean.class) {
             return yes;
         }
@@ -49,29 +49,29 @@ class DelegatingConnectionTest {
     @ParameterizedTest
     @MethodSource("methods")
     void delegatesTheMethod(Method method, boolean yes) throws Exception {
-        Object answer = answer(method.getReturnType(), yes);
-        Connection behind = mock(Connection.class, call -> {
-            told.add(call.getMethod().getName());
-            return answer;
+        Object response = sampleValue(method.getReturnType(), yes);
+        Connection delegate = mock(Connection.class, call -> {
+            calls.add(call.getMethod().getName());
+            return response;
         });
         Object[] arguments = Arrays.stream(method.getParameterTypes())
-                .map(type -> answer(type, yes))
+                .map(type -> sampleValue(type, yes))
                 .toArray();
 
-        assertThat(method.invoke(new KeptOpen(behind), arguments)).isEqualTo(answer);
+        assertThat(method.invoke(new NonClosingConnection(delegate), arguments)).isEqualTo(response);
 
-        assertThat(told).containsExactly(method.getName());
+        assertThat(calls).containsExactly(method.getName());
     }
 
     @Test
     void unwrapsToItselfBeforeTheDelegate() throws SQLException {
-        Connection behind = mock();
-        when(behind.isWrapperFor(String.class)).thenReturn(true);
-        when(behind.unwrap(String.class)).thenReturn("behind");
-        Connection connection = new KeptOpen(behind);
+        Connection delegate = mock();
+        when(delegate.isWrapperFor(String.class)).thenReturn(true);
+        when(delegate.unwrap(String.class)).thenReturn("behind");
+        Connection connection = new NonClosingConnection(delegate);
 
-        assertThat(connection.isWrapperFor(KeptOpen.class)).isTrue();
-        assertThat(connection.unwrap(KeptOpen.class)).isSameAs(connection);
+        assertThat(connection.isWrapperFor(NonClosingConnection.class)).isTrue();
+        assertThat(connection.unwrap(NonClosingConnection.class)).isSameAs(connection);
         assertThat(connection.isWrapperFor(String.class)).isTrue();
         assertThat(connection.unwrap(String.class)).isEqualTo("behind");
         assertThat(connection.isWrapperFor(Integer.class)).isFalse();

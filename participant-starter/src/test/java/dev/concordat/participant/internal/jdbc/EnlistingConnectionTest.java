@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
-import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.INSERT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
@@ -25,23 +25,23 @@ class EnlistingConnectionTest {
 
     private static final String PREPARE = "prepare transaction";
 
-    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
-    private final ScriptedDatabase server = bench.server;
-    private final Connection connection = bench.connection();
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedDatabase server = fixture.server;
+    private final Connection connection = fixture.connection();
 
     EnlistingConnectionTest() throws SQLException {}
 
     @AfterEach
     void unbind() {
-        bench.close();
+        fixture.close();
     }
 
     private void update(String sql) throws SQLException {
-        ScriptedBench.update(connection, sql);
+        ScriptedJdbcFixture.update(connection, sql);
     }
 
     private boolean hasPrepared() {
-        return bench.hasSent(PREPARE);
+        return fixture.hasSent(PREPARE);
     }
 
     @Test
@@ -53,7 +53,7 @@ class EnlistingConnectionTest {
 
         assertThat(hasPrepared()).isTrue();
         assertThat(server.sent()).doesNotContain("commit");
-        assertThat(bench.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -68,7 +68,7 @@ class EnlistingConnectionTest {
 
     @Test
     void writeReportedOnlyByTheServerIsPrepared() throws SQLException {
-        server.fails("no reader, but transaction", "22P02");
+        server.failOn("no reader, but transaction", "22P02");
         update("select writes()");
 
         connection.commit();
@@ -103,7 +103,7 @@ class EnlistingConnectionTest {
 
     @Test
     void outsideOfAGlobalTransactionNothingIsAdded() throws SQLException {
-        bench.outside();
+        fixture.outside();
 
         update(INSERT);
         connection.commit();
@@ -114,7 +114,7 @@ class EnlistingConnectionTest {
     @Test
     void sessionIsReadOnlyOutsideALocalTransaction() throws SQLException {
         connection.setAutoCommit(true);
-        server.fails("insert into note", "25006");
+        server.failOn("insert into note", "25006");
 
         assertThatThrownBy(() -> update(INSERT))
                 .isInstanceOf(BranchRefusedException.class)
@@ -146,19 +146,19 @@ class EnlistingConnectionTest {
 
     @Test
     void transactionEndedAnywayForcesAnAbort() throws SQLException {
-        server.endsTransactionBy("call ends()");
+        server.endTransactionOn("call ends()");
         update(INSERT);
 
         assertThatThrownBy(() -> update("call ends()"))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("may be committed");
 
-        assertThat(bench.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackOnly()).isPresent();
     }
 
     @Test
     void unpreparableWorkIsRolledBackAndExplained() throws SQLException {
-        server.fails(PREPARE, "42710");
+        server.failOn(PREPARE, "42710");
         update(INSERT);
 
         assertThatThrownBy(connection::commit)
@@ -170,7 +170,7 @@ class EnlistingConnectionTest {
 
     @Test
     void noBranchBeginsAfterTheTimeout() {
-        bench.timeLeft(Duration.ZERO);
+        fixture.timeLeft(Duration.ZERO);
 
         assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("it has timed out");
 
@@ -180,14 +180,14 @@ class EnlistingConnectionTest {
     @Test
     void statementOfAnotherTransactionIsNotEnlisted() throws SQLException {
         update(INSERT);
-        bench.outside();
+        fixture.outside();
 
         assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("from outside this transaction");
     }
 
     @Test
     void unwrappedConnectionIsCheckedForWritesAtTheEnd() throws SQLException {
-        server.says("pg_current_xact_id_if_assigned", "77");
+        server.returnValue("pg_current_xact_id_if_assigned", "77");
         try (Statement unseen = connection.unwrap(BaseConnection.class).createStatement()) {
             unseen.executeUpdate(INSERT);
         }
@@ -233,9 +233,9 @@ class EnlistingConnectionTest {
 
     @Test
     void enlistingDataSourceIsRecognizedAndNotWrappedTwice() throws SQLException {
-        assertThat(EnlistingDataSource.handsOutEnlisting(bench.dataSource)).isTrue();
-        assertThat(EnlistingDataSource.handsOutEnlisting(server)).isFalse();
-        EnlistingDataSource twice = new EnlistingDataSource(bench.dataSource, mock());
+        assertThat(EnlistingDataSource.providesEnlistingConnections(fixture.dataSource)).isTrue();
+        assertThat(EnlistingDataSource.providesEnlistingConnections(server)).isFalse();
+        EnlistingDataSource twice = new EnlistingDataSource(fixture.dataSource, mock());
 
         assertThat(twice.getConnection().unwrap(EnlistingConnection.class).delegate())
                 .isNotInstanceOf(EnlistingConnection.class);
@@ -247,8 +247,8 @@ class EnlistingConnectionTest {
 
         connection.rollback();
 
-        bench.registry.seal();
-        assertThat(bench.registry.rollbackOnly())
+        fixture.registry.seal();
+        assertThat(fixture.registry.rollbackOnly())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("rolled-back");

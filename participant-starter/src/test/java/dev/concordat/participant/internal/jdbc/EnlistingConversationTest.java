@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
-import static dev.concordat.participant.internal.jdbc.ScriptedBench.ID;
-import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.ID;
+import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.INSERT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,24 +20,24 @@ import org.postgresql.core.BaseConnection;
 /** Tests the application's connection when its local transaction is held open for later ones. */
 class EnlistingConversationTest {
 
-    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_REQUEST);
-    private final ScriptedDatabase server = bench.server;
-    private final Connection connection = bench.connection();
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedDatabase server = fixture.server;
+    private final Connection connection = fixture.connection();
 
     EnlistingConversationTest() throws SQLException {}
 
     @AfterEach
     void end() {
-        bench.close();
+        fixture.close();
     }
 
     private static void update(Connection on) throws SQLException {
-        ScriptedBench.update(on, INSERT);
+        ScriptedJdbcFixture.update(on, INSERT);
     }
 
     /** Opens another application connection, with its local transaction. */
     private Connection another() throws SQLException {
-        Connection another = bench.dataSource.getConnection();
+        Connection another = fixture.dataSource.getConnection();
         another.setAutoCommit(false);
         return another;
     }
@@ -48,7 +48,7 @@ class EnlistingConversationTest {
 
         connection.commit();
 
-        assertThat(bench.held.holds(ID)).isTrue();
+        assertThat(fixture.held.holds(ID)).isTrue();
         assertThat(server.sent()).endsWith(INSERT);
     }
 
@@ -66,7 +66,7 @@ class EnlistingConversationTest {
     void rejectsAStatementCreatedOnAnotherConnection() throws SQLException {
         update(connection);
         connection.commit();
-        Connection other = bench.dataSource.getConnection();
+        Connection other = fixture.dataSource.getConnection();
         PreparedStatement kept = other.prepareStatement(INSERT);
         other.setAutoCommit(false);
 
@@ -78,7 +78,7 @@ class EnlistingConversationTest {
     void rejectsEndingAHeldTransactionBySql() throws SQLException {
         update(connection);
 
-        assertThatThrownBy(() -> ScriptedBench.update(connection, "commit")).isInstanceOf(BranchRefusedException.class);
+        assertThatThrownBy(() -> ScriptedJdbcFixture.update(connection, "commit")).isInstanceOf(BranchRefusedException.class);
 
         assertThat(server.sent()).doesNotContain("commit");
     }
@@ -131,7 +131,7 @@ class EnlistingConversationTest {
     private Connection withUnseenWork() throws SQLException {
         update(connection);
         connection.commit();
-        Connection other = bench.dataSource.getConnection();
+        Connection other = fixture.dataSource.getConnection();
         BaseConnection driver = other.unwrap(BaseConnection.class);
         other.setAutoCommit(false);
         update(driver);
@@ -142,12 +142,12 @@ class EnlistingConversationTest {
     @Test
     void earlierWriteOnTheUnwrappedConnectionForcesAnAbort() throws SQLException {
         Connection other = withUnseenWork();
-        server.says("pg_current_xact_id_if_assigned", "77");
+        server.returnValue("pg_current_xact_id_if_assigned", "77");
 
         assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
 
         assertThat(server.sent()).endsWith("rollback");
-        assertThat(bench.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -157,7 +157,7 @@ class EnlistingConversationTest {
         update(other);
 
         assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
-        assertThat(bench.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackOnly()).isEmpty();
     }
 
     /** Its own connection was returned to the pool. */
@@ -165,9 +165,9 @@ class EnlistingConversationTest {
     void refusedConnectionContinuesOnANewSession() throws SQLException {
         Connection other = withUnseenWork();
         int own = server.session();
-        server.says("pg_current_xact_id_if_assigned", "77");
+        server.returnValue("pg_current_xact_id_if_assigned", "77");
         assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
-        bench.outside();
+        fixture.outside();
 
         update(other);
 
@@ -181,17 +181,17 @@ class EnlistingConversationTest {
 
         update(another());
 
-        assertThat(bench.hasSent("pg_current_xact_id_if_assigned")).isFalse();
+        assertThat(fixture.hasSent("pg_current_xact_id_if_assigned")).isFalse();
     }
 
     @Test
     void failedWriteCheckCountsAsAWrite() throws SQLException {
         Connection other = withUnseenWork();
-        server.fails("pg_current_xact_id_if_assigned", "25P02");
+        server.failOn("pg_current_xact_id_if_assigned", "25P02");
 
         assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
 
-        assertThat(bench.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -204,7 +204,7 @@ class EnlistingConversationTest {
         connection.commit();
 
         assertThat(server.sent()).containsSequence(INSERT, INSERT, "rollback to a savepoint");
-        assertThat(bench.held.holds(ID)).isTrue();
+        assertThat(fixture.held.holds(ID)).isTrue();
     }
 
     /** A call has done work since the savepoint, and its caller relies on that work. */
@@ -215,11 +215,11 @@ class EnlistingConversationTest {
         Connection inner = another();
         update(inner);
         inner.commit();
-        assertThat(bench.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackOnly()).isEmpty();
 
         connection.rollback(savepoint);
 
-        assertThat(bench.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -228,7 +228,7 @@ class EnlistingConversationTest {
 
         connection.abort(Runnable::run);
 
-        assertThat(bench.held.holds(ID)).isFalse();
+        assertThat(fixture.held.holds(ID)).isFalse();
         assertThat(server.sent()).endsWith("rollback");
     }
 
@@ -248,9 +248,9 @@ class EnlistingConversationTest {
         update(connection);
         connection.commit();
 
-        bench.databases.resource().disown(bench.held.waiting().get(0).branch());
+        fixture.databases.resource().rollBackIfHeld(fixture.held.awaitingVote().get(0).branch());
 
-        assertThat(bench.held.holds(ID)).isFalse();
+        assertThat(fixture.held.holds(ID)).isFalse();
     }
 
     /** Another caller may need it. */

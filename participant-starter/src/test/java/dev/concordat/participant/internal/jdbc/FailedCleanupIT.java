@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailedCleanupIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private final Bench bench = new Bench(database).withTables();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
     private final Connection physical = database.connect();
-    private final Connection pooled = mock(Connection.class, delegatesTo(new KeptOpen(physical)));
-    private final Connection connection = bench.connect(pooled);
-    private final BranchScope.Binding binding = bench.begin();
+    private final Connection pooled = mock(Connection.class, delegatesTo(new NonClosingConnection(physical)));
+    private final Connection connection = fixture.connect(pooled);
+    private final BranchScope.Binding binding = fixture.begin();
 
     FailedCleanupIT() throws SQLException {}
 
@@ -37,19 +37,19 @@ class FailedCleanupIT {
     @Test
     void branchThatCannotBeRolledBackIsNotCommittedByTheCallersCleanup() throws SQLException {
         connection.setAutoCommit(false);
-        Bench.execute(connection, "insert into note values ('a')");
+        JdbcFixture.execute(connection, "insert into note values ('a')");
         doThrow(new SQLException("canceled", "57014")).when(pooled).rollback();
 
         assertThatThrownBy(connection::rollback).hasMessage("canceled");
 
         assertThatThrownBy(() -> connection.setAutoCommit(true)).hasMessageContaining("closed");
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void sessionThatStaysReadOnlyIsDiscarded(boolean atClose) throws SQLException {
-        Bench.execute(connection, "select 1");
+        JdbcFixture.execute(connection, "select 1");
         doThrow(new SQLException("canceled", "57014")).when(pooled).createStatement();
 
         assertThatThrownBy(atClose ? connection::close : () -> connection.setAutoCommit(false))

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -39,18 +39,18 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @Tag("long")
 class FailoverIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String WAITING = " from pg_stat_activity where wait_event = 'SyncRep'";
 
     private final LocalPostgres primary = LocalPostgres.start();
     private final Database database = primary.createDatabase();
-    private final Bench bench = new Bench(database).withTables();
-    private final Bench admin = new Bench(primary.admin());
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
+    private final JdbcFixture admin = new JdbcFixture(primary.admin());
     private final LocalPostgres standby = primary.startStandby();
 
     @BeforeAll
     void awaitStreaming() {
-        await().atMost(BOUND)
+        await().atMost(LIMIT)
                 .until(() -> admin.query("select state from pg_stat_replication"), List.of("streaming")::equals);
     }
 
@@ -63,7 +63,7 @@ class FailoverIT {
     private void synchronousStandbys(String names, String state) {
         admin.execute("alter system set synchronous_standby_names = '" + names + "'");
         admin.execute("select pg_reload_conf()");
-        await().atMost(BOUND)
+        await().atMost(LIMIT)
                 .until(() -> admin.query("select sync_state from pg_stat_replication"), List.of(state)::equals);
         // The checkpointer activates the setting, and reloads its configuration before a checkpoint.
         admin.execute("checkpoint");
@@ -86,62 +86,62 @@ class FailoverIT {
     /** Cancels or terminates the next session that waits for the standby. */
     private CompletableFuture<Void> interruptTheWait(String function) {
         return CompletableFuture.runAsync(
-                () -> await().atMost(BOUND).until(() -> !admin.query("select " + function + "(pid)" + WAITING)
+                () -> await().atMost(LIMIT).until(() -> !admin.query("select " + function + "(pid)" + WAITING)
                         .isEmpty()),
                 task -> new Thread(task).start());
     }
 
     /** Repeats an order until it gets a final result, as the coordinator does. */
     private void awaitResult(Order order, BranchKey key, Object result) {
-        await().atMost(BOUND)
+        await().atMost(LIMIT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
-                .until(() -> bench.resource().carryOut(order, key).result(), result::equals);
+                .until(() -> fixture.resource().carryOut(order, key).result(), result::equals);
     }
 
     @Test
     void aPrepareThatTheStandbyLacksIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_terminate_backend");
-            assertThatThrownBy(() -> bench.inBranch(connection -> Bench.execute(connection, insert("lost answer"))))
+            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("lost answer"))))
                     .isInstanceOf(SQLException.class);
             interrupted.join();
 
-            assertThat(bench.prepared()).hasSize(1);
-            assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
-            assertThatThrownBy(() -> bench.resource().carryOut(Order.PREPARE, bench.key("1")))
+            assertThat(fixture.prepared()).hasSize(1);
+            assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThatThrownBy(() -> fixture.resource().carryOut(Order.PREPARE, fixture.key("1")))
                     .hasMessageContaining("synchronous standby");
         });
 
-        awaitResult(Order.PREPARE, bench.key("1"), Vote.PREPARED);
-        awaitResult(Order.ABORT, bench.key("1"), AbortResult.DONE);
-        assertThat(bench.query("select branch from concordat_fence")).containsOnly("1");
+        awaitResult(Order.PREPARE, fixture.key("1"), Vote.PREPARED);
+        awaitResult(Order.ABORT, fixture.key("1"), AbortResult.DONE);
+        assertThat(fixture.query("select branch from concordat_fence")).containsOnly("1");
     }
 
     @Test
     void aPrepareWhoseWaitWasCanceledIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
-            assertThatThrownBy(() -> bench.inBranch(connection -> Bench.execute(connection, insert("canceled"))))
+            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("canceled"))))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("synchronous standby");
             interrupted.join();
         });
 
-        awaitResult(Order.ABORT, bench.key("1"), AbortResult.DONE);
+        awaitResult(Order.ABORT, fixture.key("1"), AbortResult.DONE);
     }
 
     @Test
     void aCommitThatTheStandbyLacksIsNotDone() throws SQLException {
-        bench.inBranch(connection -> Bench.execute(connection, insert("committed")));
-        BranchKey key = bench.key("1");
+        fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("committed")));
+        BranchKey key = fixture.key("1");
 
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
-            assertThat(bench.resource().carryOut(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+            assertThat(fixture.resource().carryOut(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
             interrupted.join();
 
-            assertThat(bench.notes()).contains("committed");
-            assertThat(bench.resource().carryOut(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+            assertThat(fixture.notes()).contains("committed");
+            assertThat(fixture.resource().carryOut(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
         });
 
         awaitResult(Order.COMMIT, key, CommitResult.DONE);
@@ -167,10 +167,10 @@ class FailoverIT {
     @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
     void aServiceThatStartsOnTheStandbyParticipatesAfterThePromotion(CapturedOutput output) throws SQLException {
         synchronousStandbys("*", "sync");
-        bench.inBranch(connection -> Bench.execute(connection, insert("before")));
-        BranchKey before = bench.key("1");
+        fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("before")));
+        BranchKey before = fixture.key("1");
         Database onStandby = standby.copyOf(database);
-        try (Connection reader = bench.connect(onStandby.connect());
+        try (Connection reader = fixture.connect(onStandby.connect());
                 PooledService service = new PooledService(Map.of("bank", onStandby))) {
             run(reader, "select 1");
             primary.crash();
@@ -183,7 +183,7 @@ class FailoverIT {
 
             standby.promote();
 
-            await().atMost(BOUND).until(() -> service.health().getStatus(), Status.UP::equals);
+            await().atMost(LIMIT).until(() -> service.health().getStatus(), Status.UP::equals);
             assertThat(service.send(Order.COMMIT, before)).isEqualTo(CommitResult.DONE);
             assertThat(service.send(
                             Order.COMMIT, service.call(insert("after"), "bank").get(0)))
@@ -191,14 +191,14 @@ class FailoverIT {
             // Phase two for this connection still connects to the former primary.
             assertThatThrownBy(() -> run(reader, insert("stranded"))).hasMessageContaining("began on a standby");
         }
-        assertThat(new Bench(onStandby).notes()).contains("before", "after");
-        assertThat(new Bench(onStandby).prepared()).isEmpty();
+        assertThat(new JdbcFixture(onStandby).notes()).contains("before", "after");
+        assertThat(new JdbcFixture(onStandby).prepared()).isEmpty();
     }
 
     private void run(Connection connection, String sql) throws SQLException {
-        BranchScope.Binding binding = bench.begin();
+        BranchScope.Binding binding = fixture.begin();
         try {
-            Bench.local(connection, local -> Bench.execute(local, sql));
+            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, sql));
         } finally {
             binding.close();
         }

@@ -11,7 +11,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.protocol.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,13 +30,13 @@ class HeldConnectionTest {
     private final BranchTransaction transaction = mock();
     private final Connection connection = mock();
     private final PGConnection driver = mock();
-    private final HeldConnection held = held(SessionState.UNTOUCHED);
+    private final HeldConnection held = held(SessionState.INITIAL);
 
     @BeforeEach
     void name() throws SQLException {
-        when(transaction.key()).thenReturn(new BranchKey(HeldBench.ID, new BranchId("1")));
-        OpenBranch open = PostgresParts.openBranch();
-        when(transaction.work()).thenReturn(open);
+        when(transaction.key()).thenReturn(new BranchKey(ConversationFixture.ID, new BranchId("1")));
+        OpenBranch open = PostgresTestSupport.openBranch();
+        when(transaction.openBranch()).thenReturn(open);
         when(connection.unwrap(PGConnection.class)).thenReturn(driver);
     }
 
@@ -44,7 +44,7 @@ class HeldConnectionTest {
         return new HeldConnection(transaction, connection, session);
     }
 
-    private void isBroken() throws SQLException {
+    private void assertAbortedAndClosed() throws SQLException {
         InOrder order = inOrder(connection);
         order.verify(connection).abort(any());
         order.verify(connection).close();
@@ -53,8 +53,8 @@ class HeldConnectionTest {
 
     @Test
     void connectionIsReturnedOnceInItsOriginalState() throws SQLException {
-        held.giveBack();
-        held.giveBack();
+        held.release();
+        held.release();
 
         InOrder order = inOrder(connection);
         order.verify(connection).setAutoCommit(true);
@@ -64,62 +64,62 @@ class HeldConnectionTest {
 
     @Test
     void connectionWithACustomSchemaIsAborted() throws SQLException {
-        held(SessionState.UNTOUCHED.withSchema("tenant")).giveBack();
+        held(SessionState.INITIAL.withSchema("tenant")).release();
 
-        isBroken();
+        assertAbortedAndClosed();
     }
 
     @Test
     void connectionWithSessionStateSetBySqlIsAborted() throws SQLException {
-        held.sessionIsTouched();
+        held.markSessionModified();
 
-        held.giveBack();
+        held.release();
 
-        isBroken();
+        assertAbortedAndClosed();
     }
 
     @Test
     void suitsWorkWithTheSameSchemaAndNoOtherSessionState() {
-        SessionState tenant = SessionState.UNTOUCHED.withSchema("tenant");
+        SessionState tenant = SessionState.INITIAL.withSchema("tenant");
 
-        assertThat(held.suits(SessionState.UNTOUCHED)).isTrue();
-        assertThat(held.suits(tenant)).isFalse();
-        assertThat(held(tenant).suits(tenant)).isTrue();
-        assertThat(held(tenant).suits(tenant.touchedToo())).isFalse();
+        assertThat(held.matchesSession(SessionState.INITIAL)).isTrue();
+        assertThat(held.matchesSession(tenant)).isFalse();
+        assertThat(held(tenant).matchesSession(tenant)).isTrue();
+        assertThat(held(tenant).matchesSession(tenant.asModified())).isFalse();
     }
 
     @Test
     void connectionIsNotTakenAfterARollback() throws SQLException {
         held.rollBack();
 
-        verify(transaction).isOver();
+        verify(transaction).onEnd();
         verify(connection).rollback();
         verify(driver, never()).cancelQuery();
-        assertThat(held.isTaken()).isFalse();
+        assertThat(held.isLockedByCurrentThread()).isFalse();
     }
 
     @Test
     void rollbackByTheCurrentUserCancelsNoQuery() throws SQLException {
-        held.take();
+        held.lock();
         held.rollBack();
 
         verify(driver, never()).cancelQuery();
-        assertThat(held.isTaken()).isTrue();
+        assertThat(held.isLockedByCurrentThread()).isTrue();
     }
 
     @Test
     void connectionIsAbortedIfItsQueryCannotBeCancelled() throws Exception {
         CountDownLatch taken = new CountDownLatch(1);
-        CountDownLatch over = new CountDownLatch(1);
+        CountDownLatch finished = new CountDownLatch(1);
         CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {
-            held.take();
+            held.lock();
             taken.countDown();
             try {
-                over.await();
+                finished.await();
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             } finally {
-                held.leave();
+                held.unlock();
             }
         });
         taken.await();
@@ -127,8 +127,8 @@ class HeldConnectionTest {
         held.rollBack();
 
         verify(driver).cancelQuery();
-        isBroken();
-        over.countDown();
+        assertAbortedAndClosed();
+        finished.countDown();
         other.get();
     }
 
@@ -139,6 +139,6 @@ class HeldConnectionTest {
         held.rollBack();
 
         assertThat(Thread.interrupted()).isTrue();
-        isBroken();
+        assertAbortedAndClosed();
     }
 }

@@ -16,25 +16,25 @@ import org.mockito.ArgumentCaptor;
 /** Tests how callers and callbacks are notified about work that stays in a held transaction. */
 class HeldOutcomesTest {
 
-    private final HeldBench bench = new HeldBench(1);
+    private final ConversationFixture fixture = new ConversationFixture(1);
 
     HeldOutcomesTest() throws SQLException {}
 
     @AfterEach
     void close() {
-        bench.held.close();
+        fixture.held.close();
     }
 
     private HeldWork keep(BranchScope scope) throws SQLException {
-        HeldWork work = bench.begin(scope);
+        HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endStays(HeldEnlistment.End.KEPT);
+        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
         return work;
     }
 
     @Test
     void callerLearnsWhichInstanceHoldsTheTransaction() throws SQLException {
-        BranchScope call = HeldBench.call("1");
+        BranchScope call = ConversationFixture.call("1");
 
         keep(call);
 
@@ -46,54 +46,54 @@ class HeldOutcomesTest {
 
     @Test
     void callbacksAreKeptUntilTheOutcomeIsKnown() throws SQLException {
-        HeldWork work = keep(HeldBench.call("1"));
+        HeldWork work = keep(ConversationFixture.call("1"));
 
-        verify(bench.held.callbacks()).defer(work.key());
+        verify(fixture.held.callbacks()).defer(work.key());
     }
 
     @Test
     void callbacksOfAnUndoneCallAreDiscarded() throws SQLException {
-        HeldWork first = keep(HeldBench.call("1"));
-        BranchScope undone = HeldBench.call("2");
-        bench.begin(undone).commit();
-        undone.endStays(HeldEnlistment.End.UNDONE);
-        bench.held.vote(first.key());
+        HeldWork first = keep(ConversationFixture.call("1"));
+        BranchScope undone = ConversationFixture.call("2");
+        fixture.begin(undone).commit();
+        undone.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        fixture.held.vote(first.key());
 
-        bench.held.fire(first.key(), true);
+        fixture.held.fireCallbacks(first.key(), true);
 
-        assertThat(bench.fired).containsExactly("2 false", "1 true");
+        assertThat(fixture.fired).containsExactly("2 false", "1 true");
     }
 
     @Test
     void voteUsesTheRemainingTime() throws SQLException {
-        HeldWork work = keep(HeldBench.call("1"));
+        HeldWork work = keep(ConversationFixture.call("1"));
         ArgumentCaptor<Duration> left = ArgumentCaptor.captor();
 
-        bench.held.vote(work.key());
+        fixture.held.vote(work.key());
 
-        verify(work.transaction()).end(any(), left.capture());
+        verify(work.transaction()).vote(any(), left.capture());
         assertThat(left.getValue()).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(20));
     }
 
     /** The caller of the nested call relies on its work. */
     @Test
     void undoingANestedCallPreventsANewTransaction() throws SQLException {
-        BranchScope outer = HeldBench.call("1");
-        bench.begin(outer).commit();
-        keep(HeldBench.call("1.1"));
+        BranchScope outer = ConversationFixture.call("1");
+        fixture.begin(outer).commit();
+        keep(ConversationFixture.call("1.1"));
 
-        outer.endStays(HeldEnlistment.End.UNDONE);
+        outer.endEnlistments(HeldEnlistment.Outcome.UNDONE);
 
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("was rolled back");
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("was rolled back");
     }
 
     @Test
     void undoingOnlyOwnWorkAllowsANewTransaction() throws SQLException {
-        BranchScope first = HeldBench.initiator();
-        bench.begin(first).commit();
+        BranchScope first = ConversationFixture.initiator();
+        fixture.begin(first).commit();
 
-        first.endStays(HeldEnlistment.End.UNDONE);
+        first.endEnlistments(HeldEnlistment.Outcome.UNDONE);
 
-        assertThat(bench.begin(HeldBench.call("2")).savepoint()).isNull();
+        assertThat(fixture.begin(ConversationFixture.call("2")).savepoint()).isNull();
     }
 }

@@ -16,7 +16,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -38,7 +38,7 @@ class HeldTransactionTest {
     private static final ParticipantName BANK = new ParticipantName("bank");
 
     private final BranchTransaction transaction = mock();
-    private final HeldConnection line = mock();
+    private final HeldConnection heldConnection = mock();
     private final HeldTransactions all = mock();
     private final DriverView driver = mock();
     private final List<String> seen = new CopyOnWriteArrayList<>();
@@ -49,10 +49,10 @@ class HeldTransactionTest {
         when(transaction.driver()).thenReturn(driver);
         when(driver.state()).thenReturn(DriverView.State.OPEN);
         when(all.instance()).thenReturn("i-1");
-        OpenBranch open = PostgresParts.openBranch();
-        when(transaction.work()).thenReturn(open);
-        doAnswer(call -> seen.add("savepoint")).when(line).execute(startsWith("savepoint"));
-        held = new HeldTransaction(all, transaction, line, Duration.ofSeconds(20));
+        OpenBranch open = PostgresTestSupport.openBranch();
+        when(transaction.openBranch()).thenReturn(open);
+        doAnswer(call -> seen.add("savepoint")).when(heldConnection).execute(startsWith("savepoint"));
+        held = new HeldTransaction(all, transaction, heldConnection, Duration.ofSeconds(20));
     }
 
     private HeldWork work(BranchRegistry registry, String name) {
@@ -65,46 +65,46 @@ class HeldTransactionTest {
     void nestedCallEndsFirstIfOuterWorkAwaitsTheConnection() throws Exception {
         HeldWork outer = work(BranchRegistry.ofInitiator(BANK, false), "1");
         held.begin(outer);
-        CountDownLatch innerIsThere = new CountDownLatch(1);
-        CountDownLatch outerMayNot = new CountDownLatch(1);
+        CountDownLatch innerStarted = new CountDownLatch(1);
+        CountDownLatch outerBlocked = new CountDownLatch(1);
         Thread caller = Thread.currentThread();
         ExecutorService others = Executors.newCachedThreadPool();
         try {
             CompletableFuture<Void> call = new CompletableFuture<>();
             // The call begins while the outer work has its turn and is waiting for the connection.
             doAnswer(taking -> {
-                        if (Thread.currentThread().equals(caller) && innerIsThere.getCount() > 0) {
+                        if (Thread.currentThread().equals(caller) && innerStarted.getCount() > 0) {
                             others.execute(() -> {
                                 try {
                                     HeldWork inner = work(BranchRegistry.ofCall(new BranchId("1.1"), BANK), "1.1.1");
                                     held.begin(inner);
-                                    innerIsThere.countDown();
-                                    outerMayNot.await();
+                                    innerStarted.countDown();
+                                    outerBlocked.await();
                                     seen.add("inner work");
-                                    held.keep(inner);
-                                    inner.scope().endStays(HeldEnlistment.End.KEPT);
+                                    held.commitWork(inner);
+                                    inner.scope().endEnlistments(HeldEnlistment.Outcome.KEPT);
                                     call.complete(null);
                                 } catch (Exception e) {
                                     call.completeExceptionally(e);
                                 }
                             });
-                            innerIsThere.await();
+                            innerStarted.await();
                         }
                         return null;
                     })
-                    .when(line)
-                    .take();
+                    .when(heldConnection)
+                    .lock();
             doAnswer(leaving -> {
                         if (Thread.currentThread().equals(caller)) {
-                            outerMayNot.countDown();
+                            outerBlocked.countDown();
                         }
                         return null;
                     })
-                    .when(line)
-                    .leave();
-            held.takeLine(outer);
+                    .when(heldConnection)
+                    .unlock();
+            held.lockConnection(outer);
             seen.add("outer statement");
-            outerMayNot.countDown();
+            outerBlocked.countDown();
             call.get();
         } finally {
             others.shutdownNow();
@@ -116,23 +116,23 @@ class HeldTransactionTest {
     void connectionAcquiredAfterTheEndIsReleasedImmediately() throws Exception {
         HeldWork work = work(BranchRegistry.ofInitiator(BANK, false), "1");
         held.begin(work);
-        clearInvocations(line);
+        clearInvocations(heldConnection);
         doAnswer(taking -> {
-                    held.end("it is aborted");
+                    held.abort("it is aborted");
                     return null;
                 })
-                .when(line)
-                .take();
+                .when(heldConnection)
+                .lock();
 
-        assertThatThrownBy(() -> held.takeLine(work)).hasMessageContaining("it is aborted");
+        assertThatThrownBy(() -> held.lockConnection(work)).hasMessageContaining("it is aborted");
 
-        verify(line).leave();
+        verify(heldConnection).unlock();
     }
 
     @Test
     void repeatedVoteRequestReturnsTheSameVote() {
-        when(transaction.end(any(), any()))
-                .thenReturn(new BranchEnding.Ended(Vote.PREPARED, null, null, false))
+        when(transaction.vote(any(), any()))
+                .thenReturn(new BranchPreparer.Result(Vote.PREPARED, null, null, false))
                 .thenThrow(new AssertionError("it is prepared already"));
 
         assertThat(held.vote().result()).isEqualTo(Vote.PREPARED);

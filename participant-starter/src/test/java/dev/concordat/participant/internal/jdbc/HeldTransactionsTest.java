@@ -27,8 +27,8 @@ class HeldTransactionsTest {
     private static final TransactionId OTHER = TransactionId.of(1, new byte[10]);
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    private final HeldBench bench = new HeldBench(1);
-    private final HeldTransactions held = bench.held;
+    private final ConversationFixture fixture = new ConversationFixture(1);
+    private final HeldTransactions held = fixture.held;
 
     HeldTransactionsTest() throws SQLException {}
 
@@ -38,133 +38,133 @@ class HeldTransactionsTest {
     }
 
     private BranchKey keep(BranchScope scope) throws SQLException {
-        HeldWork work = bench.begin(scope);
+        HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endStays(HeldEnlistment.End.KEPT);
+        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
         return work.key();
     }
 
     @Test
     void firstCallNamesAndHoldsTheSessionAndLaterOnesUseSavepoints() throws SQLException {
-        keep(HeldBench.call("1"));
-        keep(HeldBench.call("2"));
+        keep(ConversationFixture.call("1"));
+        keep(ConversationFixture.call("2"));
 
-        assertThat(bench.sent)
+        assertThat(fixture.sent)
                 .containsExactly(
                         "give away",
-                        "set local application_name = 'held " + HeldBench.ID + " i-1'",
+                        "set local application_name = 'held " + ConversationFixture.ID + " i-1'",
                         "give back",
                         "savepoint concordat_1");
-        assertThat(held.holds(HeldBench.ID)).isTrue();
+        assertThat(held.holds(ConversationFixture.ID)).isTrue();
         assertThat(held.holds(OTHER)).isFalse();
     }
 
     @Test
     void votesOnceAndRepeatsTheSameVote() throws SQLException {
-        BranchKey key = keep(HeldBench.call("1"));
-        bench.sent.clear();
+        BranchKey key = keep(ConversationFixture.call("1"));
+        fixture.sent.clear();
 
         assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
         assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
 
-        assertThat(bench.sent).containsExactly("vote", "auto-commit", "close");
-        assertThat(held.holds(HeldBench.ID)).isFalse();
-        assertThat(held.knows(key)).isTrue();
-        assertThat(held.vote(new BranchKey(HeldBench.ID, new BranchId("7")))).isEmpty();
+        assertThat(fixture.sent).containsExactly("vote", "auto-commit", "close");
+        assertThat(held.holds(ConversationFixture.ID)).isFalse();
+        assertThat(held.contains(key)).isTrue();
+        assertThat(held.vote(new BranchKey(ConversationFixture.ID, new BranchId("7")))).isEmpty();
     }
 
     @Test
     void rejectsWorkAfterTheVote() throws SQLException {
-        held.vote(keep(HeldBench.call("1")));
+        held.vote(keep(ConversationFixture.call("1")));
 
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2")))
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2")))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("it has voted already");
     }
 
     @Test
     void voteDuringAnActiveCallIsARefusal() throws SQLException {
-        HeldWork work = bench.begin(HeldBench.call("1"));
+        HeldWork work = fixture.begin(ConversationFixture.call("1"));
 
-        OrderResult answer = held.vote(work.key()).orElseThrow();
+        OrderResult response = held.vote(work.key()).orElseThrow();
 
-        assertThat(answer.result()).isEqualTo(Vote.REFUSED);
-        assertThat(answer.detail()).contains("still running");
-        assertThat(bench.sent).endsWith("rollback", "auto-commit", "close");
+        assertThat(response.result()).isEqualTo(Vote.REFUSED);
+        assertThat(response.detail()).contains("still running");
+        assertThat(fixture.sent).endsWith("rollback", "auto-commit", "close");
     }
 
     @Test
     void theCallbacksOfEachWorkWaitForTheOutcome() throws SQLException {
-        BranchKey key = keep(HeldBench.call("1"));
-        keep(HeldBench.call("2"));
+        BranchKey key = keep(ConversationFixture.call("1"));
+        keep(ConversationFixture.call("2"));
         held.vote(key);
-        assertThat(bench.fired).isEmpty();
+        assertThat(fixture.fired).isEmpty();
 
-        held.fire(key, true);
+        held.fireCallbacks(key, true);
 
-        assertThat(bench.fired).containsExactly("1 true", "2 true");
+        assertThat(fixture.fired).containsExactly("1 true", "2 true");
     }
 
     @Test
     void withNothingWrittenTheCallbacksDoNotWait() throws SQLException {
-        bench.vote = Vote.READ_ONLY;
-        held.vote(keep(HeldBench.call("1")));
+        fixture.vote = Vote.READ_ONLY;
+        held.vote(keep(ConversationFixture.call("1")));
 
-        assertThat(bench.fired).containsExactly("1 true");
+        assertThat(fixture.fired).containsExactly("1 true");
     }
 
     @Test
     void refusalAlsoCompletesTheCallbacks() throws SQLException {
-        bench.vote = Vote.REFUSED;
-        BranchKey key = keep(HeldBench.call("1"));
+        fixture.vote = Vote.REFUSED;
+        BranchKey key = keep(ConversationFixture.call("1"));
 
         assertThat(held.vote(key).orElseThrow().detail()).contains("could not be prepared");
 
-        assertThat(bench.fired).containsExactly("1 false");
-        assertThat(held.knows(key)).isFalse();
+        assertThat(fixture.fired).containsExactly("1 false");
+        assertThat(held.contains(key)).isFalse();
     }
 
     @Test
     void decisionBeforeTheVoteRollsBack() throws SQLException {
-        BranchKey key = keep(HeldBench.call("1"));
-        held.decided(new BranchKey(HeldBench.ID, new BranchId("7")), "not this one");
-        assertThat(held.holds(HeldBench.ID)).isTrue();
+        BranchKey key = keep(ConversationFixture.call("1"));
+        held.abortIfHeld(new BranchKey(ConversationFixture.ID, new BranchId("7")), "not this one");
+        assertThat(held.holds(ConversationFixture.ID)).isTrue();
 
-        held.decided(key, "it is aborted");
+        held.abortIfHeld(key, "it is aborted");
 
-        assertThat(bench.sent).endsWith("rollback", "auto-commit", "close");
-        assertThat(bench.fired).containsExactly("1 false");
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("it is aborted");
+        assertThat(fixture.sent).endsWith("rollback", "auto-commit", "close");
+        assertThat(fixture.fired).containsExactly("1 false");
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("it is aborted");
     }
 
     @Test
     void limitsTheNumberOfHeldTransactions() throws SQLException {
-        BranchKey key = keep(HeldBench.call("1"));
-        assertThatThrownBy(() -> bench.begin(HeldBench.initiator(OTHER, LONG)))
+        BranchKey key = keep(ConversationFixture.call("1"));
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.initiator(OTHER, LONG)))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("concordat.participant.max-held");
 
         held.vote(key);
 
-        assertThat(bench.begin(HeldBench.initiator(OTHER, LONG))).isNotNull();
+        assertThat(fixture.begin(ConversationFixture.initiator(OTHER, LONG))).isNotNull();
     }
 
     @Test
     void timedOutTransactionIsRolledBack() throws SQLException {
-        BranchScope scope = HeldBench.initiator(HeldBench.ID, Duration.ofMillis(300));
-        bench.begin(scope).commit();
+        BranchScope scope = ConversationFixture.initiator(ConversationFixture.ID, Duration.ofMillis(300));
+        fixture.begin(scope).commit();
 
-        await().atMost(LONG).until(() -> !held.holds(HeldBench.ID));
+        await().atMost(LONG).until(() -> !held.holds(ConversationFixture.ID));
 
-        assertThat(bench.sent).contains("rollback");
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("it timed out");
+        assertThat(fixture.sent).contains("rollback");
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("it timed out");
     }
 
     @Test
     void branchAwaitingItsVoteIsListedForInquiries() throws SQLException {
-        BranchKey key = keep(HeldBench.call("1"));
+        BranchKey key = keep(ConversationFixture.call("1"));
 
-        assertThat(held.waiting()).singleElement().satisfies(branch -> {
+        assertThat(held.awaitingVote()).singleElement().satisfies(branch -> {
             assertThat(branch.branch()).isEqualTo(key);
             assertThat(branch.age()).isBetween(Duration.ZERO, Duration.ofMinutes(1));
             assertThat(branch.timeout()).isGreaterThan(Duration.ofDays(1_000));
@@ -173,45 +173,45 @@ class HeldTransactionsTest {
 
     @Test
     void drainRejectsNewWorkAndRollsBackOpenTransactions() throws SQLException {
-        keep(HeldBench.call("1"));
+        keep(ConversationFixture.call("1"));
 
         held.drain(Duration.ofMillis(10));
 
-        assertThat(bench.sent).contains("rollback");
-        assertThat(held.holds(HeldBench.ID)).isFalse();
-        assertThatThrownBy(() -> bench.begin(HeldBench.initiator(OTHER, LONG)))
+        assertThat(fixture.sent).contains("rollback");
+        assertThat(held.holds(ConversationFixture.ID)).isFalse();
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.initiator(OTHER, LONG)))
                 .hasMessageContaining("is shutting down");
         held.resume();
-        assertThat(bench.begin(HeldBench.initiator(OTHER, LONG))).isNotNull();
+        assertThat(fixture.begin(ConversationFixture.initiator(OTHER, LONG))).isNotNull();
     }
 
     @Test
     void closeRollsBackHeldTransactions() throws SQLException {
-        keep(HeldBench.call("1"));
+        keep(ConversationFixture.call("1"));
 
         held.close();
 
-        assertThat(bench.sent).contains("rollback");
+        assertThat(fixture.sent).contains("rollback");
     }
 
     @Test
     void longInstanceNameIsMarkedByItsSuffix() {
-        assertThat(HeldTransactions.marked("a-service-in-some-namespace/with-a-pod-5f7d9"))
+        assertThat(HeldTransactions.sessionMark("a-service-in-some-namespace/with-a-pod-5f7d9"))
                 .isEqualTo("some-namespace?with-a-pod-5f7d9");
-        assertThat(HeldTransactions.isMark("i-1", "i-1")).isTrue();
-        assertThat(HeldTransactions.isMark("i-1", "i-2")).isFalse();
+        assertThat(HeldTransactions.isSessionMarkOf("i-1", "i-1")).isTrue();
+        assertThat(HeldTransactions.isSessionMarkOf("i-1", "i-2")).isFalse();
     }
 
     @Test
     void rejectsACallWithDifferentSessionSettings() throws SQLException {
-        keep(HeldBench.call("1"));
-        bench.session = SessionState.UNTOUCHED.withSchema("tenant");
+        keep(ConversationFixture.call("1"));
+        fixture.session = SessionState.INITIAL.withSchema("tenant");
 
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2")))
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2")))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("schema tenant");
-        bench.session = SessionState.UNTOUCHED.touchedToo();
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("3"))).hasMessageContaining("SET by SQL");
+        fixture.session = SessionState.INITIAL.asModified();
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("3"))).hasMessageContaining("SET by SQL");
     }
 
     private CompletableFuture<Void> drain() {
@@ -220,24 +220,24 @@ class HeldTransactionsTest {
 
     @Test
     void drainWaitsOnlyWhileTransactionsAreOpen() throws Exception {
-        BranchKey key = keep(HeldBench.call("1"));
+        BranchKey key = keep(ConversationFixture.call("1"));
         CompletableFuture<Void> stopping = drain();
         await().during(Duration.ofMillis(200)).until(() -> !stopping.isDone());
 
         held.vote(key);
 
         stopping.get(LONG.toSeconds() / 2, TimeUnit.SECONDS);
-        assertThat(bench.sent).contains("vote").doesNotContain("rollback");
+        assertThat(fixture.sent).contains("vote").doesNotContain("rollback");
     }
 
     @Test
     void interruptDuringDrainEndsOpenTransactions() throws SQLException {
-        keep(HeldBench.call("1"));
+        keep(ConversationFixture.call("1"));
         Thread.currentThread().interrupt();
 
         held.drain(LONG);
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(bench.sent).endsWith("abort", "close");
+        assertThat(fixture.sent).endsWith("abort", "close");
     }
 }

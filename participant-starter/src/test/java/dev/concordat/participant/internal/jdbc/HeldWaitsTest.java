@@ -25,9 +25,9 @@ class HeldWaitsTest {
 
     private static final TransactionId OTHER = TransactionId.of(1, new byte[10]);
     private static final Duration LONG = Duration.ofSeconds(20);
-    private static final Duration A_WHILE = Duration.ofMillis(200);
+    private static final Duration SHORT_WAIT = Duration.ofMillis(200);
 
-    private final HeldBench bench = new HeldBench(2);
+    private final ConversationFixture fixture = new ConversationFixture(2);
     private final CountDownLatch rollingBack = new CountDownLatch(1);
     private final CountDownLatch isFree = new CountDownLatch(1);
 
@@ -36,18 +36,18 @@ class HeldWaitsTest {
     @AfterEach
     void close() {
         isFree.countDown();
-        bench.held.close();
+        fixture.held.close();
     }
 
     /** Starts rolling back the transaction's only work, and returns before the server has responded. */
     private CompletableFuture<Void> undo() throws Exception {
-        HeldWork first = bench.begin(HeldBench.call("1"));
+        HeldWork first = fixture.begin(ConversationFixture.call("1"));
         doAnswer(call -> {
                     rollingBack.countDown();
                     isFree.await();
                     return null;
                 })
-                .when(bench.present())
+                .when(fixture.current())
                 .rollback();
         CompletableFuture<Void> undone = CompletableFuture.runAsync(() -> {
             try {
@@ -63,9 +63,9 @@ class HeldWaitsTest {
     @Test
     void newTransactionWaitsUntilTheFormerConnectionIsFree() throws Exception {
         CompletableFuture<Void> undone = undo();
-        FutureTask<HeldWork> second = new FutureTask<>(() -> bench.begin(HeldBench.call("2")));
+        FutureTask<HeldWork> second = new FutureTask<>(() -> fixture.begin(ConversationFixture.call("2")));
         new Thread(second).start();
-        await().during(A_WHILE).until(() -> !second.isDone());
+        await().during(SHORT_WAIT).until(() -> !second.isDone());
 
         isFree.countDown();
 
@@ -77,7 +77,7 @@ class HeldWaitsTest {
     void waitForTheFormerConnectionEndsAtTheTimeout() throws Exception {
         CompletableFuture<Void> undone = undo();
 
-        assertThatThrownBy(() -> bench.begin(HeldBench.initiator(HeldBench.ID, A_WHILE)))
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.initiator(ConversationFixture.ID, SHORT_WAIT)))
                 .hasMessageContaining("it has timed out");
 
         isFree.countDown();
@@ -89,7 +89,7 @@ class HeldWaitsTest {
         CompletableFuture<Void> undone = undo();
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("it has timed out");
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("it has timed out");
 
         assertThat(Thread.interrupted()).isTrue();
         isFree.countDown();
@@ -97,37 +97,37 @@ class HeldWaitsTest {
     }
 
     private HeldWork keep(BranchScope scope) throws SQLException {
-        HeldWork work = bench.begin(scope);
+        HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endStays(HeldEnlistment.End.KEPT);
+        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
         return work;
     }
 
     @Test
     void drainWaitsForEachHeldTransaction(CapturedOutput output) throws Exception {
-        HeldWork one = keep(HeldBench.call("1"));
-        HeldWork another = keep(HeldBench.initiator(OTHER, LONG));
-        CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> bench.held.drain(LONG));
+        HeldWork one = keep(ConversationFixture.call("1"));
+        HeldWork another = keep(ConversationFixture.initiator(OTHER, LONG));
+        CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> fixture.held.drain(LONG));
 
-        bench.held.vote(one.key());
-        await().during(A_WHILE).until(() -> !stopping.isDone());
-        bench.held.vote(another.key());
+        fixture.held.vote(one.key());
+        await().during(SHORT_WAIT).until(() -> !stopping.isDone());
+        fixture.held.vote(another.key());
 
         stopping.get();
-        assertThat(bench.sent).doesNotContain("rollback");
+        assertThat(fixture.sent).doesNotContain("rollback");
         assertThat(output).doesNotContain("Rolling back held transactions because this instance is shutting down");
     }
 
     @Test
     void zeroDrainTimeoutRollsBackImmediatelyAndLogsTheBranches(CapturedOutput output) throws SQLException {
-        HeldWork one = keep(HeldBench.call("1"));
+        HeldWork one = keep(ConversationFixture.call("1"));
 
-        bench.held.drain(Duration.ZERO);
+        fixture.held.drain(Duration.ZERO);
 
-        assertThat(bench.sent).contains("rollback");
+        assertThat(fixture.sent).contains("rollback");
         assertThat(output)
                 .contains(
                         "Rolling back held transactions because this instance is shutting down, count=1, branches=[branch "
-                                + one.key().branch() + " of " + HeldBench.ID);
+                                + one.key().branch() + " of " + ConversationFixture.ID);
     }
 }

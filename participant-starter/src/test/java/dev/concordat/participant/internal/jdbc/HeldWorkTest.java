@@ -23,88 +23,88 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class HeldWorkTest {
 
-    private final HeldBench bench = new HeldBench(1);
-    private final BranchScope initiator = HeldBench.initiator();
+    private final ConversationFixture fixture = new ConversationFixture(1);
+    private final BranchScope initiator = ConversationFixture.initiator();
 
     HeldWorkTest() throws SQLException {}
 
     @AfterEach
     void close() {
-        bench.held.close();
+        fixture.held.close();
     }
 
     private void keep(BranchScope scope) throws SQLException {
-        bench.begin(scope).commit();
-        scope.endStays(HeldEnlistment.End.KEPT);
+        fixture.begin(scope).commit();
+        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
     }
 
     private boolean isOpen() {
-        return bench.held.holds(HeldBench.ID);
+        return fixture.held.holds(ConversationFixture.ID);
     }
 
     @Test
     void rollbackReturnsToTheStartOfTheWork() throws SQLException {
-        keep(HeldBench.call("1"));
-        HeldWork second = bench.begin(HeldBench.call("2"));
+        keep(ConversationFixture.call("1"));
+        HeldWork second = fixture.begin(ConversationFixture.call("2"));
 
         second.rollBack();
 
-        assertThat(bench.sent).endsWith("savepoint concordat_1", "rollback to savepoint concordat_1");
+        assertThat(fixture.sent).endsWith("savepoint concordat_1", "rollback to savepoint concordat_1");
         assertThat(isOpen()).isTrue();
         assertThat(second.scope().branches().rollbackOnly()).isEmpty();
     }
 
     @Test
     void rollbackOfTheFirstWorkLetsTheNextCallStartAgain() throws SQLException {
-        bench.begin(initiator).rollBack();
+        fixture.begin(initiator).rollBack();
 
         assertThat(isOpen()).isFalse();
-        assertThat(bench.sent).endsWith("rollback", "auto-commit", "close");
-        initiator.endStays(HeldEnlistment.End.KEPT);
-        keep(HeldBench.call("1"));
+        assertThat(fixture.sent).endsWith("rollback", "auto-commit", "close");
+        initiator.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        keep(ConversationFixture.call("1"));
         assertThat(isOpen()).isTrue();
     }
 
     @Test
     void rollbackAroundANestedCallForcesAnAbort() throws SQLException {
-        HeldWork outer = bench.begin(initiator);
-        keep(HeldBench.call("1"));
+        HeldWork outer = fixture.begin(initiator);
+        keep(ConversationFixture.call("1"));
 
         outer.rollBack();
 
         assertThat(initiator.branches().rollbackOnly()).isPresent();
-        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("was rolled back");
+        assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("was rolled back");
     }
 
     @Test
     void rollbackToASavepointBeforeACallForcesAnAbort() throws SQLException {
-        HeldWork outer = bench.begin(initiator);
-        outer.uses("rollback to savepoint mine");
+        HeldWork outer = fixture.begin(initiator);
+        outer.inspectSql("rollback to savepoint mine");
         assertThat(initiator.branches().rollbackOnly()).isEmpty();
-        keep(HeldBench.call("1"));
+        keep(ConversationFixture.call("1"));
 
-        outer.uses("rollback to savepoint mine");
+        outer.inspectSql("rollback to savepoint mine");
 
         assertThat(initiator.branches().rollbackOnly()).isPresent();
     }
 
     @Test
     void workWithAFailedStatementIsUndoneAndItsCommitFails() throws SQLException {
-        keep(HeldBench.call("1"));
-        HeldWork second = bench.begin(HeldBench.call("2"));
-        bench.state = DriverView.State.FAILED;
+        keep(ConversationFixture.call("1"));
+        HeldWork second = fixture.begin(ConversationFixture.call("2"));
+        fixture.state = DriverView.State.FAILED;
 
         SQLException failed = catchThrowableOfType(SQLException.class, second::commit);
 
         assertThat(failed.getSQLState()).isEqualTo("25P02");
-        assertThat(bench.sent).endsWith("rollback to savepoint concordat_1");
+        assertThat(fixture.sent).endsWith("rollback to savepoint concordat_1");
         assertThat(isOpen()).isTrue();
     }
 
     @Test
     void workEndedBySqlIsRefused() throws SQLException {
-        HeldWork work = bench.begin(initiator);
-        bench.state = DriverView.State.IDLE;
+        HeldWork work = fixture.begin(initiator);
+        fixture.state = DriverView.State.IDLE;
 
         assertThatThrownBy(work::commit)
                 .isInstanceOf(BranchRefusedException.class)
@@ -116,34 +116,34 @@ class HeldWorkTest {
 
     @Test
     void failedCallUndoesItsWorkAndCallbacks() throws SQLException {
-        keep(HeldBench.call("1"));
-        BranchScope failing = HeldBench.call("2");
-        bench.begin(failing).commit();
-        bench.begin(failing).commit();
+        keep(ConversationFixture.call("1"));
+        BranchScope failing = ConversationFixture.call("2");
+        fixture.begin(failing).commit();
+        fixture.begin(failing).commit();
 
-        failing.endStays(HeldEnlistment.End.UNDONE);
+        failing.endEnlistments(HeldEnlistment.Outcome.UNDONE);
 
-        assertThat(bench.sent).endsWith("savepoint concordat_2", "rollback to savepoint concordat_1");
-        assertThat(bench.fired).containsExactly("2 false", "2.1 false");
+        assertThat(fixture.sent).endsWith("savepoint concordat_2", "rollback to savepoint concordat_1");
+        assertThat(fixture.fired).containsExactly("2 false", "2.1 false");
         assertThat(isOpen()).isTrue();
     }
 
     @Test
     void abortRollsBackTheWholeHeldTransaction() throws SQLException {
-        bench.begin(initiator).commit();
+        fixture.begin(initiator).commit();
 
-        initiator.endStays(HeldEnlistment.End.ABORTED);
+        initiator.endEnlistments(HeldEnlistment.Outcome.ABORTED);
 
-        assertThat(bench.sent).contains("rollback");
+        assertThat(fixture.sent).contains("rollback");
         assertThat(isOpen()).isFalse();
     }
 
     @Test
     void callThatEndsBeforeItsWorkEndsTheHeldTransaction() throws SQLException {
-        BranchScope call = HeldBench.call("1");
-        HeldWork work = bench.begin(call);
+        BranchScope call = ConversationFixture.call("1");
+        HeldWork work = fixture.begin(call);
 
-        call.endStays(HeldEnlistment.End.KEPT);
+        call.endEnlistments(HeldEnlistment.Outcome.KEPT);
 
         assertThat(isOpen()).isFalse();
         assertThatThrownBy(work::commit).hasMessageContaining("its local transaction was still open");
@@ -151,28 +151,28 @@ class HeldWorkTest {
 
     @Test
     void connectionClosedDuringWorkEndsTheHeldTransaction() throws SQLException {
-        bench.begin(initiator).isLost();
+        fixture.begin(initiator).onConnectionLost();
 
         assertThat(isOpen()).isFalse();
-        assertThat(bench.sent).contains("rollback");
+        assertThat(fixture.sent).contains("rollback");
     }
 
     @Test
     void modifiedSessionIsNotReturnedToThePool() throws SQLException {
-        HeldWork work = bench.begin(initiator);
-        work.uses("set search_path = tenant");
+        HeldWork work = fixture.begin(initiator);
+        work.inspectSql("set search_path = tenant");
         work.commit();
 
-        initiator.voteStays();
+        initiator.prepareEnlistments();
 
-        assertThat(bench.sent).endsWith("vote", "abort", "close");
+        assertThat(fixture.sent).endsWith("vote", "abort", "close");
     }
 
     @Test
     void statementsEndWithTheirWork() throws SQLException {
-        HeldWork work = bench.begin(initiator);
+        HeldWork work = fixture.begin(initiator);
         Statement statement = mock();
-        work.made(statement);
+        work.trackStatement(statement);
 
         work.commit();
 
@@ -181,53 +181,53 @@ class HeldWorkTest {
 
     @Test
     void interleavedWorkOnOneThreadIsRefusedWithoutDeadlock() throws SQLException {
-        HeldWork outer = bench.begin(initiator);
-        bench.begin(initiator);
+        HeldWork outer = fixture.begin(initiator);
+        fixture.begin(initiator);
 
-        assertThatThrownBy(() -> outer.runs(mock()))
+        assertThatThrownBy(() -> outer.beforeStatement(mock()))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("interleaved");
     }
 
     @Test
     void oneThreadAtATimeUsesTheConnection() throws Exception {
-        HeldWork work = bench.begin(initiator);
+        HeldWork work = fixture.begin(initiator);
         CountDownLatch cancelled = new CountDownLatch(1);
         CountDownLatch running = new CountDownLatch(1);
         doAnswer(call -> {
                     cancelled.countDown();
                     return null;
                 })
-                .when(bench.driver)
+                .when(fixture.driver)
                 .cancelQuery();
         CompletableFuture<Void> statement = CompletableFuture.runAsync(() -> {
             try {
-                work.runs(mock());
+                work.beforeStatement(mock());
                 running.countDown();
                 cancelled.await();
-                bench.sent.add("cancelled");
-                work.rests();
+                fixture.sent.add("cancelled");
+                work.afterStatement();
             } catch (SQLException | InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
         running.await();
 
-        bench.held.decided(work.key(), "it is aborted");
+        fixture.held.abortIfHeld(work.key(), "it is aborted");
 
         statement.get();
-        assertThat(bench.sent).endsWith("cancelled", "rollback", "auto-commit", "close");
+        assertThat(fixture.sent).endsWith("cancelled", "rollback", "auto-commit", "close");
     }
 
     @Test
     void transactionIsNotifiedOfEachStatement() throws SQLException {
-        HeldWork work = bench.begin(initiator);
+        HeldWork work = fixture.begin(initiator);
         Statement statement = mock();
 
-        work.runs(statement);
-        verify(work.transaction().work()).runs(statement);
-        work.rests();
+        work.beforeStatement(statement);
+        verify(work.transaction().openBranch()).beforeStatement(statement);
+        work.afterStatement();
 
-        verify(work.transaction().work()).rests();
+        verify(work.transaction().openBranch()).afterStatement();
     }
 }

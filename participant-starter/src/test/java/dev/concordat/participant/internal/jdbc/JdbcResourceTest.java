@@ -41,7 +41,7 @@ import org.springframework.dao.DataAccessException;
 class JdbcResourceTest {
 
     private static final BranchKey KEY = new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1"));
-    private static final Gid GID = new Gid(Bench.OWNER, KEY, Duration.ofSeconds(30));
+    private static final Gid GID = new Gid(JdbcFixture.OWNER, KEY, Duration.ofSeconds(30));
     private static final String PREPARED = "pg_prepared_xacts p";
     private static final String COMMIT = "commit prepared '" + GID.format() + "'";
     private static final String ROLLBACK = "rollback prepared '" + GID.format() + "'";
@@ -49,65 +49,65 @@ class JdbcResourceTest {
     private final ScriptedDatabase server = new ScriptedDatabase("app");
     private final FenceJournal journal = mock();
     private final DeferredCallbacks callbacks = mock();
-    private final SlotGate slots = mock();
+    private final SlotAllocator slots = mock();
     private final HeldTransactions held = mock();
-    private final JdbcResource resource = new JdbcResource(server, Bench.OWNER, journal, callbacks, held, slots);
+    private final JdbcResource resource = new JdbcResource(server, JdbcFixture.OWNER, journal, callbacks, held, slots);
 
     @BeforeEach
-    void nothingIsInTheFence() {
+    void givenEmptyFence() {
         when(journal.find(any())).thenReturn(Optional.empty());
         when(held.instance()).thenReturn("i-1");
     }
 
-    private void isPrepared(String owner, boolean ours, boolean asMember) {
-        server.answers(PREPARED, "gid,owner,self,ours,ours_as_member,age", new Object[] {
+    private void givenPrepared(String owner, boolean ours, boolean asMember) {
+        server.returnRows(PREPARED, "gid,owner,self,ours,ours_as_member,age", new Object[] {
             GID.format(), owner, "app", ours, asMember, 5_000L
         });
     }
 
     @Test
     void commitFinishesThePreparedBranchAndReleasesCallbacksAndSlot() {
-        isPrepared("app", true, true);
+        givenPrepared("app", true, true);
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
-        DatabaseIdentity here = new DatabaseIdentity("server", 1);
-        resource.branches().server().reached(here);
+        DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+        resource.branches().server().onConnection(identity);
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
 
         assertThat(server.sent()).contains(COMMIT);
         verify(callbacks).fire(KEY, true);
-        verify(held).fire(KEY, true);
-        verify(slots).ended(here, GID.format(), true);
+        verify(held).fireCallbacks(KEY, true);
+        verify(slots).onCompleted(identity, GID.format(), true);
     }
 
     @Test
     void abortRollsBackThePreparedBranchAndNotifiesCallbacks() {
-        isPrepared("app", true, true);
+        givenPrepared("app", true, true);
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.empty()).thenReturn(Optional.of(FenceKind.TOMBSTONE));
-        when(journal.leaveTombstone(KEY)).thenReturn(true);
+        when(journal.writeTombstone(KEY)).thenReturn(true);
 
         assertThat(resource.carryOut(Order.ABORT, KEY).result()).isEqualTo(AbortResult.DONE);
 
         assertThat(server.sent()).contains(ROLLBACK);
         verify(callbacks).fire(KEY, false);
-        verify(held).fire(KEY, false);
+        verify(held).fireCallbacks(KEY, false);
     }
 
     @Test
     void locallyPreparedBranchNeedsNoLookup() {
-        resource.branches().remember(GID);
+        resource.branches().cacheGid(GID);
 
         resource.carryOut(Order.COMMIT, KEY);
 
         assertThat(server.sent()).containsExactly(COMMIT);
-        assertThat(resource.remembers(KEY)).isFalse();
+        assertThat(resource.isKnownLocally(KEY)).isFalse();
     }
 
     @Test
     void branchOfAGrantedRoleIsFinishedAsThatRole() {
-        isPrepared("the owner", false, true);
+        givenPrepared("the owner", false, true);
 
         resource.carryOut(Order.COMMIT, KEY);
 
@@ -117,7 +117,7 @@ class JdbcResourceTest {
 
     @Test
     void branchOfAForeignRoleIsReportedAsNotDone() {
-        isPrepared("stranger", false, false);
+        givenPrepared("stranger", false, false);
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).detail()).contains("stranger");
 
@@ -143,59 +143,59 @@ class JdbcResourceTest {
 
     @Test
     void branchBeingFinishedElsewhereIsRetried() {
-        isPrepared("app", true, true);
-        server.fails("commit prepared", "55000");
+        givenPrepared("app", true, true);
+        server.failOn("commit prepared", "55000");
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.RETRY);
     }
 
     @Test
     void branchFinishedElsewhereIsLookedUpInTheFence() {
-        resource.branches().remember(GID);
-        server.fails("commit prepared", "42704");
+        resource.branches().cacheGid(GID);
+        server.failOn("commit prepared", "42704");
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
     }
 
-    private void callbacksWait() {
-        resource.branches().remember(GID);
-        when(callbacks.mayWait()).thenReturn(true);
-        when(callbacks.waitFor(KEY)).thenReturn(true);
+    private void givenDeferredCallbacks() {
+        resource.branches().cacheGid(GID);
+        when(callbacks.mayHavePending()).thenReturn(true);
+        when(callbacks.hasPending(KEY)).thenReturn(true);
     }
 
     @Test
     void callbacksReceiveACommitDeliveredToAnotherInstance() {
-        callbacksWait();
+        givenDeferredCallbacks();
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
 
-        resource.hearOfOutcomes(Set.of(GID.format()));
+        resource.fireCompletedCallbacks(Set.of(GID.format()));
         verify(journal, never()).findAll(any());
-        resource.hearOfOutcomes(Set.of());
+        resource.fireCompletedCallbacks(Set.of());
 
         verify(callbacks).fire(KEY, true);
-        assertThat(resource.remembers(KEY)).isFalse();
+        assertThat(resource.isKnownLocally(KEY)).isFalse();
     }
 
     @Test
     void branchWithoutAFenceRowHasNoOutcomeAndIsCheckedAgain() {
-        callbacksWait();
+        givenDeferredCallbacks();
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of()).thenReturn(Map.of(KEY, FenceKind.TOMBSTONE));
 
-        resource.hearOfOutcomes(Set.of());
+        resource.fireCompletedCallbacks(Set.of());
         verify(callbacks, never()).fire(any(), anyBoolean());
-        resource.hearOfOutcomes(Set.of());
+        resource.fireCompletedCallbacks(Set.of());
 
         verify(callbacks).fire(KEY, false);
     }
 
     @Test
     void queriesNoOutcomesWithoutWaitingCallbacks() {
-        resource.branches().remember(GID);
+        resource.branches().cacheGid(GID);
 
-        resource.hearOfOutcomes(Set.of());
-        when(callbacks.mayWait()).thenReturn(true);
-        resource.hearOfOutcomes(Set.of());
+        resource.fireCompletedCallbacks(Set.of());
+        when(callbacks.mayHavePending()).thenReturn(true);
+        resource.fireCompletedCallbacks(Set.of());
 
         verify(journal, never()).findAll(any());
     }
@@ -203,20 +203,20 @@ class JdbcResourceTest {
     /** The order is retried, possibly at another instance. */
     @Test
     void callbacksReceiveTheOutcomeEvenIfFinishingFailedHere() {
-        callbacksWait();
-        server.fails("commit prepared", "53100");
+        givenDeferredCallbacks();
+        server.failOn("commit prepared", "53100");
         assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
 
-        resource.hearOfOutcomes(Set.of());
+        resource.fireCompletedCallbacks(Set.of());
 
         verify(callbacks).fire(KEY, true);
     }
 
     @Test
     void otherFailuresArePropagated() {
-        resource.branches().remember(GID);
-        server.fails("commit prepared", "53100");
+        resource.branches().cacheGid(GID);
+        server.failOn("commit prepared", "53100");
 
         assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
     }
@@ -226,18 +226,18 @@ class JdbcResourceTest {
      */
     @Test
     void branchPreparedByAnotherInstanceKeepsTheUsualTimeout() {
-        isPrepared("app", true, true);
+        givenPrepared("app", true, true);
 
         assertThat(resource.inDoubt(usually -> Duration.ofSeconds(1)).get(0).timeout())
                 .isEqualTo(Duration.ofSeconds(30));
-        resource.branches().remember(GID);
+        resource.branches().cacheGid(GID);
         assertThat(resource.inDoubt(usually -> Duration.ofSeconds(1)).get(0).timeout())
                 .isEqualTo(Duration.ofSeconds(1));
     }
 
     @Test
     void listsOwnInDoubtBranchesWithTheServersAge() {
-        isPrepared("app", true, true);
+        givenPrepared("app", true, true);
 
         assertThat(resource.inDoubt()).singleElement().satisfies(branch -> {
             assertThat(branch.branch()).isEqualTo(KEY);
@@ -246,7 +246,7 @@ class JdbcResourceTest {
         });
         assertThat(resource.unfinishable()).isEmpty();
         assertThat(resource.branches().isPrepared(GID)).isTrue();
-        assertThat(resource.branches().isPrepared(new Gid(Bench.OWNER, KEY, Duration.ZERO)))
+        assertThat(resource.branches().isPrepared(new Gid(JdbcFixture.OWNER, KEY, Duration.ZERO)))
                 .as("another name that begins alike")
                 .isFalse();
         assertThat(resource.ownerOf(KEY)).contains("app");
@@ -255,23 +255,23 @@ class JdbcResourceTest {
     @Test
     void anotherInstanceIsKnownByTheNameOfItsSession() {
         String mark = "held " + KEY.transaction() + " ";
-        server.answers(
+        server.returnRows(
                 "pg_stat_activity", "application_name", new Object[] {mark + "i-1"}, new Object[] {mark + "i-2"});
 
-        assertThat(resource.holderElsewhere(KEY.transaction())).contains("i-2");
+        assertThat(resource.findRemoteHolder(KEY.transaction())).contains("i-2");
     }
 
     @Test
     void overlapWithABranchOfTheSameTransactionNamesTheTable() {
         BranchKey later = new BranchKey(KEY.transaction(), new BranchId("2"));
-        server.answers("with locks as materialized", "gid,tables", new Object[] {GID.format(), "account"});
-        assertThat(resource.branches().overlap(later, 7))
+        server.returnRows("with locks as materialized", "gid,tables", new Object[] {GID.format(), "account"});
+        assertThat(resource.branches().describeSelfConflict(later, 7))
                 .as("none of its transaction was prepared here")
                 .isEmpty();
         assertThat(server.sent()).isEmpty();
-        resource.branches().remember(GID);
+        resource.branches().cacheGid(GID);
 
-        assertThat(resource.branches().overlap(later, 7))
+        assertThat(resource.branches().describeSelfConflict(later, 7))
                 .get()
                 .asString()
                 .startsWith("branch 2 has used account, in which branch 1 of the same transaction");
@@ -279,7 +279,7 @@ class JdbcResourceTest {
 
     @Test
     void unfinishableBranchIsWarnedAboutOnce(CapturedOutput output) {
-        isPrepared("stranger", false, false);
+        givenPrepared("stranger", false, false);
 
         for (int i = 0; i < 3; i++) {
             assertThat(resource.inDoubt()).hasSize(1);
@@ -296,36 +296,36 @@ class JdbcResourceTest {
         assertThat(resource.carryOut(Order.PREPARE, KEY).result()).isEqualTo(Vote.PREPARED);
 
         assertThat(server.sent()).isEmpty();
-        verify(held, never()).decided(any(), any());
+        verify(held, never()).abortIfHeld(any(), any());
     }
 
     @Test
     void decidedBranchIsNoLongerHeld() {
         resource.carryOut(Order.COMMIT, KEY);
-        verify(held).decided(KEY, "another execution of it has voted");
+        verify(held).abortIfHeld(KEY, "another execution of it has voted");
 
         resource.carryOut(Order.ABORT, KEY);
 
-        verify(held).decided(KEY, "it is aborted");
+        verify(held).abortIfHeld(KEY, "it is aborted");
         verify(held, never()).vote(any());
     }
 
     @Test
     void lookupReportsWhetherABranchIsPreparedAndByWhichRole() {
-        assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Nothing.class);
-        isPrepared("app", true, true);
-        assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
+        assertThat(resource.readEvidence(KEY)).isInstanceOf(BranchEvidence.Absent.class);
+        givenPrepared("app", true, true);
+        assertThat(resource.readEvidence(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
 
-        isPrepared("stranger", false, false);
+        givenPrepared("stranger", false, false);
 
-        assertThat(resource.look(KEY)).isEqualTo(new BranchEvidence.Foreign("stranger", "app"));
+        assertThat(resource.readEvidence(KEY)).isEqualTo(new BranchEvidence.Foreign("stranger", "app"));
     }
 
     @Test
     void branchOfAnotherTransactionIsNotAnOverlap() {
-        resource.branches().remember(GID);
+        resource.branches().cacheGid(GID);
 
-        assertThat(resource.branches().overlap(new BranchKey(TransactionId.of(2, new byte[10]), new BranchId("1")), 7))
+        assertThat(resource.branches().describeSelfConflict(new BranchKey(TransactionId.of(2, new byte[10]), new BranchId("1")), 7))
                 .isEmpty();
 
         assertThat(server.sent()).isEmpty();

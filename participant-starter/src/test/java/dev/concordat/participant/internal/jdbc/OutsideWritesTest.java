@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.jdbc.OutsideWrites.Mode;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import java.util.List;
@@ -21,7 +21,7 @@ class OutsideWritesTest {
 
     private static OutsideWrites ready(Mode mode) {
         OutsideWrites writes = new OutsideWrites(mode, new CallSites(List.of("dev.concordat.participant")), () -> 0);
-        writes.applicationIsReady();
+        writes.onApplicationReady();
         return writes;
     }
 
@@ -37,9 +37,9 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 3; i++) {
-            writes.written();
+            writes.onWrite();
         }
-        writes.written();
+        writes.onWrite();
 
         assertThat(warnings(output)).isEqualTo(2);
         assertThat(output).contains("OutsideWritesTest.writingCallSiteIsLoggedOnce(OutsideWritesTest.java:");
@@ -47,8 +47,8 @@ class OutsideWritesTest {
 
     @Test
     void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).written();
-        ready(Mode.ALLOW).written();
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).onWrite();
+        ready(Mode.ALLOW).onWrite();
 
         assertThat(warnings(output)).isZero();
     }
@@ -56,11 +56,11 @@ class OutsideWritesTest {
     @Test
     void onlyRefuseModeMakesTheServerRejectWritesWithARemedy() {
         assertThat(ready(Mode.WARN).areRefused()).isFalse();
-        assertThat((Throwable) ready(Mode.WARN).explained(readOnly)).isSameAs(readOnly);
+        assertThat((Throwable) ready(Mode.WARN).translateFailure(readOnly)).isSameAs(readOnly);
         OutsideWrites refusing = ready(Mode.REFUSE);
 
         assertThat(refusing.areRefused()).isTrue();
-        assertThat((Throwable) refusing.explained(readOnly))
+        assertThat((Throwable) refusing.translateFailure(readOnly))
                 .hasMessageContaining("concordat.participant.writes-outside")
                 .hasMessageContaining("@GlobalTransactional")
                 .hasCause(readOnly);
@@ -69,11 +69,11 @@ class OutsideWritesTest {
     /** The server is queried in the first, second, fourth and eighth local transaction. */
     @Test
     void callSiteThatKeepsReadingIsCheckedLessAndLessOften(CapturedOutput output) throws SQLException {
-        ScriptedDatabase server = new ScriptedDatabase("app").says("pg_current_xact_id_if_assigned", null);
+        ScriptedDatabase server = new ScriptedDatabase("app").returnValue("pg_current_xact_id_if_assigned", null);
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 15; i++) {
-            writes.committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
+            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
         }
 
         assertThat(server.sent()).hasSize(4);
@@ -82,11 +82,11 @@ class OutsideWritesTest {
 
     @Test
     void callSiteFoundToWriteIsLoggedAndNotCheckedAgain(CapturedOutput output) throws SQLException {
-        ScriptedDatabase server = new ScriptedDatabase("app").says("pg_current_xact_id_if_assigned", "77");
+        ScriptedDatabase server = new ScriptedDatabase("app").returnValue("pg_current_xact_id_if_assigned", "77");
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 2; i++) {
-            writes.committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
+            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
         }
 
         assertThat(server.sent()).hasSize(1);
@@ -98,8 +98,8 @@ class OutsideWritesTest {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
         new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0)
-                .committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
-        ready(Mode.REFUSE).committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
+                .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+        ready(Mode.REFUSE).beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
 
         assertThat(server.sent()).isEmpty();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.PrepareMode;
@@ -26,21 +26,21 @@ class ParticipatingDatabaseTest {
 
     private static final String MOVED = "now connects to a different database";
     private static final String GID =
-            new Gid(Bench.OWNER, new BranchKey(ScriptedBench.ID, new BranchId("1")), Duration.ofSeconds(5)).format();
+            new Gid(JdbcFixture.OWNER, new BranchKey(ScriptedJdbcFixture.ID, new BranchId("1")), Duration.ofSeconds(5)).format();
 
-    private final DatabaseIdentity here = new DatabaseIdentity("server", 1);
-    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_REQUEST);
-    private final ScriptedDatabase server = bench.server;
-    private final ParticipatingDatabase database = bench.bank;
+    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
+    private final ScriptedDatabase server = fixture.server;
+    private final ParticipatingDatabase database = fixture.bank;
 
     ParticipatingDatabaseTest() throws SQLException {}
 
     @AfterEach
     void end() {
-        bench.close();
+        fixture.close();
     }
 
-    private long askedWhoItIs() {
+    private long identityQueries() {
         return server.sent().stream()
                 .filter(sql -> sql.contains("select session_user, current_user"))
                 .count();
@@ -48,11 +48,11 @@ class ParticipatingDatabaseTest {
 
     @Test
     void logsWhenTheDataSourceConnectsToADifferentDatabase(CapturedOutput output) throws SQLException {
-        database.introduce();
+        database.fetchMetadata();
         assertThat(output).doesNotContain(MOVED);
 
-        server.leadsTo(2, "app", false);
-        database.introduce();
+        server.withIdentity(2, "app", false);
+        database.fetchMetadata();
 
         assertThat(output).contains(MOVED);
         assertThat(database).hasToString("bank (database db2, role app)");
@@ -60,46 +60,46 @@ class ParticipatingDatabaseTest {
 
     @Test
     void connectionIsClosedIfTheMetadataQueryFails() {
-        server.fails("pg_database d", "08006").told().clear();
+        server.failOn("pg_database d", "08006").calls().clear();
 
-        assertThatThrownBy(database::introduce).isInstanceOf(SQLException.class);
+        assertThatThrownBy(database::fetchMetadata).isInstanceOf(SQLException.class);
 
-        assertThat(server.told()).endsWith("close");
+        assertThat(server.calls()).endsWith("close");
     }
 
     @Test
     void changedRoleRefreshesThePrepareRole() throws SQLException {
-        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
-        database.introduce();
-        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
-        assertThat(askedWhoItIs()).isOne();
+        PostgresTestSupport.lookUpRole(database.resource().branches().store(), "app");
+        database.fetchMetadata();
+        PostgresTestSupport.lookUpRole(database.resource().branches().store(), "app");
+        assertThat(identityQueries()).isOne();
 
-        server.leadsTo(1, "another", false);
-        database.introduce();
-        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
+        server.withIdentity(1, "another", false);
+        database.fetchMetadata();
+        PostgresTestSupport.lookUpRole(database.resource().branches().store(), "app");
 
-        assertThat(askedWhoItIs()).isEqualTo(2);
+        assertThat(identityQueries()).isEqualTo(2);
     }
 
     @Test
     void idleDatabaseSkipsTheNextCheck() {
-        assertThat(database.isWorthALook()).as("nobody has looked").isTrue();
-        database.saw(List.of());
-        assertThat(database.isWorthALook()).as("its slots are not known").isTrue();
+        assertThat(database.isScanDue()).as("nobody has looked").isTrue();
+        database.recordScan(List.of());
+        assertThat(database.isScanDue()).as("its slots are not known").isTrue();
 
-        database.resource().slots().look(here, List::<String>of, gids -> new SlotGate.Seen(5, gids));
+        database.resource().slots().scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
 
-        assertThat(database.isWorthALook()).isFalse();
-        database.saw(null);
-        assertThat(database.isWorthALook()).as("nobody could look").isTrue();
+        assertThat(database.isScanDue()).isFalse();
+        database.recordScan(null);
+        assertThat(database.isScanDue()).as("nobody could look").isTrue();
     }
 
     @Test
     void heldBranchIsListedEvenIfNothingIsPrepared() throws SQLException {
-        Connection connection = bench.connection();
-        ScriptedBench.update(connection, ScriptedBench.INSERT);
+        Connection connection = fixture.connection();
+        ScriptedJdbcFixture.update(connection, ScriptedJdbcFixture.INSERT);
         connection.commit();
-        database.saw(List.of());
+        database.recordScan(List.of());
         server.sent().clear();
 
         assertThat(database.inDoubt()).hasSize(1);
@@ -109,7 +109,7 @@ class ParticipatingDatabaseTest {
 
     @Test
     void reportsBranchesThatItCannotFinish() {
-        server.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+        server.returnRows("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
             GID, "stranger", "app", false, false, 5_000L
         });
 

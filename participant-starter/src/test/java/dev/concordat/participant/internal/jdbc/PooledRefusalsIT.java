@@ -29,17 +29,17 @@ import org.springframework.transaction.support.TransactionTemplate;
 class PooledRefusalsIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private final Bench bench = new Bench(database).withTables();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
     private final HikariDataSource pool = new HikariDataSource();
     private final DataSource enlisting = new DelegatingDataSource(pool) {
         @Override
         public Connection getConnection() throws SQLException {
-            return bench.connect(super.getConnection());
+            return fixture.connect(super.getConnection());
         }
     };
 
     PooledRefusalsIT() {
-        pool.setDataSource(bench.plain());
+        pool.setDataSource(fixture.plain());
         pool.setMaximumPoolSize(1);
     }
 
@@ -58,7 +58,7 @@ class PooledRefusalsIT {
     void springReportsWhyTheBranchCannotBePrepared(String sql, String remedy) {
         JdbcTemplate jdbc = new JdbcTemplate(enlisting);
         TransactionTemplate local = new TransactionTemplate(new JdbcTransactionManager(enlisting));
-        BranchScope.Binding binding = bench.begin();
+        BranchScope.Binding binding = fixture.begin();
         try {
             assertThatThrownBy(() -> local.executeWithoutResult(status -> {
                         jdbc.update("insert into note values ('a')");
@@ -69,17 +69,17 @@ class PooledRefusalsIT {
         } finally {
             binding.close();
         }
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.prepared()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.prepared()).isEmpty();
     }
 
     @Test
     void plainJdbcCleanupDoesNotReplaceTheExplanation() throws SQLException {
-        BranchScope.Binding binding = bench.begin();
+        BranchScope.Binding binding = fixture.begin();
         try (Connection connection = enlisting.getConnection()) {
             assertThatThrownBy(() -> {
                         try {
-                            Bench.local(connection, local -> Bench.execute(local, "notify news"));
+                            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "notify news"));
                         } finally {
                             connection.setAutoCommit(true);
                         }

@@ -52,7 +52,7 @@ public final class PooledService implements AutoCloseable {
                         (name, database) -> beans.registerBean(name, DataSource.class, () -> pool(database))))
                 .run(
                         "--spring.main.banner-mode=off",
-                        "--spring.application.name=" + Bench.OWNER.participant(),
+                        "--spring.application.name=" + JdbcFixture.OWNER.participant(),
                         "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
                         "--concordat.coordinator.urls=" + coordinator.url(),
                         "--concordat.recovery.grace=1h");
@@ -76,7 +76,7 @@ public final class PooledService implements AutoCloseable {
     /** Executes {@code sql} through each DataSource in one call of a new global transaction; returns what is prepared. */
     public List<BranchKey> call(String sql, String... dataSources) {
         BranchKey call = newKey("1");
-        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), Bench.OWNER.participant());
+        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), JdbcFixture.OWNER.participant());
         BranchScope.Binding binding =
                 new BranchScope(call.transaction(), registry, Duration.ofMinutes(1), System::nanoTime).bind();
         try {
@@ -88,7 +88,7 @@ public final class PooledService implements AutoCloseable {
         } finally {
             binding.close();
         }
-        return registry.prepared().stream()
+        return registry.preparedBranches().stream()
                 .map(branch -> new BranchKey(call.transaction(), branch))
                 .toList();
     }

@@ -35,7 +35,7 @@ class RoundTripsIT {
             direct.password());
     private final SingleConnectionDataSource phaseTwo =
             new SingleConnectionDataSource(counted.url(), counted.user(), counted.password(), true);
-    private final Bench bench = new Bench(counted, phaseTwo);
+    private final JdbcFixture fixture = new JdbcFixture(counted, phaseTwo);
     private Connection pooled;
     private Connection another;
 
@@ -45,13 +45,13 @@ class RoundTripsIT {
 
     @BeforeAll
     void warmUp() throws SQLException {
-        new Bench(direct).withTables();
+        new JdbcFixture(direct).withTables();
         pooled = counted.connect();
         another = counted.connect();
         write("warm");
-        bench.resource().carryOut(Order.COMMIT, bench.key("1"));
+        fixture.resource().carryOut(Order.COMMIT, fixture.key("1"));
         read();
-        inBranch(another, connection -> Bench.execute(connection, "select text from note"));
+        inBranch(another, connection -> JdbcFixture.execute(connection, "select text from note"));
     }
 
     @AfterAll
@@ -72,17 +72,17 @@ class RoundTripsIT {
     }
 
     private void read() throws SQLException {
-        inBranch(connection -> Bench.execute(connection, "select text from note"));
+        inBranch(connection -> JdbcFixture.execute(connection, "select text from note"));
     }
 
-    private void inBranch(Bench.Work work) throws SQLException {
+    private void inBranch(JdbcFixture.Work work) throws SQLException {
         inBranch(pooled, work);
     }
 
-    private void inBranch(Connection physical, Bench.Work work) throws SQLException {
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect(new KeptOpen(physical))) {
-            Bench.local(connection, work);
+    private void inBranch(Connection physical, JdbcFixture.Work work) throws SQLException {
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect(new NonClosingConnection(physical))) {
+            JdbcFixture.local(connection, work);
             connection.setAutoCommit(true);
         } finally {
             binding.close();
@@ -103,7 +103,7 @@ class RoundTripsIT {
                 .isEqualTo(7);
 
         wire.reset();
-        assertThat(bench.resource().carryOut(Order.COMMIT, bench.key("1")).result())
+        assertThat(fixture.resource().carryOut(Order.COMMIT, fixture.key("1")).result())
                 .isEqualTo(CommitResult.DONE);
         assertThat(wire.roundTrips())
                 .as("round trips of phase two: %s", wire.texts())
@@ -123,7 +123,7 @@ class RoundTripsIT {
         long before = flushes();
         for (int i = 0; i < branches; i++) {
             write("flushed " + i);
-            bench.resource().carryOut(Order.COMMIT, bench.key("1"));
+            fixture.resource().carryOut(Order.COMMIT, fixture.key("1"));
         }
 
         assertThat(flushes() - before).isBetween(2L * branches, 2L * branches + branches / 2);
@@ -131,17 +131,17 @@ class RoundTripsIT {
 
     /** Returns the number of WAL flushes. A session reports its statistics about once a second, or on request. */
     private long flushes() throws SQLException {
-        Bench.execute(pooled, "select pg_stat_force_next_flush()");
-        try (Connection ofPhaseTwo = phaseTwo.getConnection()) {
-            Bench.execute(ofPhaseTwo, "select pg_stat_force_next_flush()");
+        JdbcFixture.execute(pooled, "select pg_stat_force_next_flush()");
+        try (Connection phaseTwoConnection = phaseTwo.getConnection()) {
+            JdbcFixture.execute(phaseTwoConnection, "select pg_stat_force_next_flush()");
         }
         return Long.parseLong(
-                new Bench(direct).query("select wal_sync from pg_stat_wal").get(0));
+                new JdbcFixture(direct).query("select wal_sync from pg_stat_wal").get(0));
     }
 
     @Test
     void conversationAddsOneRoundTripPerCallAndOneForItsVote() throws Exception {
-        BranchScope scope = bench.begin(PrepareMode.ON_REQUEST);
+        BranchScope scope = fixture.begin(PrepareMode.ON_REQUEST);
         BranchScope.Binding binding = scope.bind();
         try {
             // BEGIN with the name of the session; the insert. Then a savepoint; the insert.
@@ -158,25 +158,25 @@ class RoundTripsIT {
         } finally {
             binding.close();
         }
-        scope.endStays(HeldEnlistment.End.KEPT);
+        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
 
         wire.reset();
-        assertThat(bench.resource().carryOut(Order.PREPARE, bench.key("1")).result())
+        assertThat(fixture.resource().carryOut(Order.PREPARE, fixture.key("1")).result())
                 .isEqualTo(Vote.PREPARED);
         assertThat(wire.roundTrips())
                 .as("round trips of the vote: %s", wire.texts())
                 .isEqualTo(1);
 
         wire.reset();
-        bench.resource().carryOut(Order.COMMIT, bench.key("1"));
+        fixture.resource().carryOut(Order.COMMIT, fixture.key("1"));
         assertThat(wire.roundTrips())
                 .as("round trips of phase two: %s", wire.texts())
                 .isEqualTo(1);
     }
 
     private void insertOn(Connection physical, String text) throws SQLException {
-        try (Connection connection = bench.connect(new KeptOpen(physical))) {
-            Bench.local(connection, local -> Bench.execute(local, "insert into note values ('" + text + "')"));
+        try (Connection connection = fixture.connect(new NonClosingConnection(physical))) {
+            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('" + text + "')"));
             connection.setAutoCommit(true);
         }
     }
@@ -192,27 +192,27 @@ class RoundTripsIT {
 
     @Test
     void writingQueryIsPreparedAndTreatedAsReadOnlyOnlyOnce() throws Exception {
-        new Bench(direct)
+        new JdbcFixture(direct)
                 .execute("create function scribble() returns void language sql as"
                         + " 'insert into note values (gen_random_uuid()::text)'");
         for (int roundTrips : new int[] {4, 3}) {
             wire.reset();
-            inBranch(connection -> Bench.execute(connection, "select scribble()"));
+            inBranch(connection -> JdbcFixture.execute(connection, "select scribble()"));
 
             assertThat(wire.roundTrips()).as("round trips: %s", wire.texts()).isEqualTo(roundTrips);
-            assertThat(bench.resource().carryOut(Order.COMMIT, bench.key("1")).result())
+            assertThat(fixture.resource().carryOut(Order.COMMIT, fixture.key("1")).result())
                     .isEqualTo(CommitResult.DONE);
         }
-        assertThat(bench.query("select text from note where length(text) = 36")).hasSize(2);
+        assertThat(fixture.query("select text from note where length(text) = 36")).hasSize(2);
     }
 
     @Test
     void outsideOfAGlobalTransactionNothingIsAdded() throws Exception {
         wire.reset();
-        try (Connection connection = bench.connect(new KeptOpen(pooled))) {
-            Bench.local(connection, local -> Bench.execute(local, "insert into note values ('outside')"));
+        try (Connection connection = fixture.connect(new NonClosingConnection(pooled))) {
+            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('outside')"));
             connection.setAutoCommit(true);
-            Bench.execute(connection, "delete from note where text = 'outside'");
+            JdbcFixture.execute(connection, "delete from note where text = 'outside'");
         }
 
         // The insert with its BEGIN, COMMIT, the delete.
@@ -221,21 +221,21 @@ class RoundTripsIT {
 
     @Test
     void skipsTheInDoubtQueryAfterACheckWithoutOwnBranches() throws Exception {
-        ParticipatingDatabase database = bench.participating();
-        String foreign = "concordat:concordat:" + bench.key("1").transaction() + ":1:another:30000";
+        ParticipatingDatabase database = fixture.participating();
+        String foreign = "concordat:concordat:" + fixture.key("1").transaction() + ":1:another:30000";
         String ours = foreign.replace("another", "bank");
 
-        database.saw(List.of(ours));
+        database.recordScan(List.of(ours));
         wire.reset();
         database.inDoubt();
         assertThat(wire.roundTrips()).as("something is ours: %s", wire.texts()).isEqualTo(1);
 
-        database.saw(List.of(foreign));
+        database.recordScan(List.of(foreign));
         wire.reset();
         database.inDoubt();
         assertThat(wire.roundTrips()).as("nothing is ours: %s", wire.texts()).isZero();
 
-        database.saw(null);
-        assertThat(database.mayWait()).as("nobody could look").isTrue();
+        database.recordScan(null);
+        assertThat(database.mayHavePreparedBranches()).as("nobody could look").isTrue();
     }
 }

@@ -22,20 +22,20 @@ class ServerSlotsTest {
      */
     @Test
     void wokenWaiterStillCountsAsWaiting() throws Exception {
-        slots.ask(SlotClaims::lookBegins);
-        slots.tell(claims -> claims.looked(1, List.of("somebody's")));
+        slots.query(SlotClaims::tryBeginScan);
+        slots.update(claims -> claims.onScan(1, List.of("somebody's")));
         CompletableFuture<Boolean> first = CompletableFuture.supplyAsync(() -> slots.await(0, LONG, none -> {}));
         waits.acquire();
         // The lock becomes free only once the first caller waits.
-        assertThat(slots.isWaitedFor()).isTrue();
+        assertThat(slots.hasWaiters()).isTrue();
 
-        slots.tell(claims -> {
-            slots.tell(news -> {});
+        slots.update(claims -> {
+            slots.update(news -> {});
             assertThat(slots.await(0, LONG, none -> {})).isFalse();
         });
 
-        slots.ask(SlotClaims::lookBegins);
-        slots.tell(claims -> claims.looked(1, List.of()));
+        slots.query(SlotClaims::tryBeginScan);
+        slots.update(claims -> claims.onScan(1, List.of()));
         assertThat(first.get()).isTrue();
     }
 }

@@ -23,12 +23,12 @@ class SessionSwitchIT {
     private static final String INSERT = "insert into note values ('a') returning text";
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private final Bench bench = new Bench(database).withTables();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
     private final Connection writer = database.connect();
     private final Connection reader = database.connect();
     private final SwitchingConnection wrapper = new SwitchingConnection(writer, reader);
-    private final Connection connection = bench.connect(wrapper.connection());
-    private final BranchScope.Binding binding = bench.begin();
+    private final Connection connection = fixture.connect(wrapper.connection());
+    private final BranchScope.Binding binding = fixture.begin();
 
     SessionSwitchIT() throws SQLException {}
 
@@ -37,42 +37,42 @@ class SessionSwitchIT {
         binding.close();
         writer.close();
         reader.close();
-        bench.resource().inDoubt().forEach(branch -> bench.resource().carryOut(Order.ABORT, branch.branch()));
+        fixture.resource().inDoubt().forEach(branch -> fixture.resource().carryOut(Order.ABORT, branch.branch()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {INSERT, "insert into note values ('a')"})
     void preparesAWriteThatFollowsAReadOnlyTransaction(String insert) throws SQLException {
         connection.setReadOnly(true);
-        Bench.local(connection, local -> Bench.execute(local, "select text from note"));
+        JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "select text from note"));
         connection.setReadOnly(false);
 
-        Bench.local(connection, local -> Bench.execute(local, insert));
+        JdbcFixture.local(connection, local -> JdbcFixture.execute(local, insert));
 
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.branches().prepared()).hasSize(1);
-        bench.resource()
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.branches().preparedBranches()).hasSize(1);
+        fixture.resource()
                 .carryOut(
                         Order.COMMIT,
-                        bench.key(bench.branches().prepared().get(0).value()));
-        assertThat(bench.notes()).containsExactly("a");
+                        fixture.key(fixture.branches().preparedBranches().get(0).value()));
+        assertThat(fixture.notes()).containsExactly("a");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void guardsAutoCommitWritesInTheNewSessionAndRestoresBoth(boolean bySetReadOnly) throws SQLException {
         connection.setReadOnly(true);
-        Bench.execute(connection, "select text from note");
+        JdbcFixture.execute(connection, "select text from note");
         if (bySetReadOnly) {
             connection.setReadOnly(false);
         } else {
             wrapper.switchTo(writer);
         }
 
-        assertThatThrownBy(() -> Bench.execute(connection, INSERT)).isInstanceOf(BranchRefusedException.class);
+        assertThatThrownBy(() -> JdbcFixture.execute(connection, INSERT)).isInstanceOf(BranchRefusedException.class);
         connection.close();
 
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
         assertThat(writer.unwrap(PGConnection.class).getParameterStatus("default_transaction_read_only"))
                 .isEqualTo("off");
         assertThat(reader.unwrap(PGConnection.class).getParameterStatus("default_transaction_read_only"))
@@ -82,40 +82,40 @@ class SessionSwitchIT {
     @Test
     void refusesAStatementAfterASwitchInsideABranch() throws SQLException {
         connection.setAutoCommit(false);
-        Bench.execute(connection, INSERT);
+        JdbcFixture.execute(connection, INSERT);
         wrapper.switchTo(reader);
 
-        assertThatThrownBy(() -> Bench.execute(connection, "insert into note values ('b')"))
+        assertThatThrownBy(() -> JdbcFixture.execute(connection, "insert into note values ('b')"))
                 .hasMessageContaining("switched to another physical connection");
 
-        assertThat(bench.branches().rollbackOnly()).isPresent();
+        assertThat(fixture.branches().rollbackOnly()).isPresent();
         writer.commit();
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 
     @Test
     void refusesTheVoteAfterASwitchInsideABranch() throws SQLException {
         connection.setAutoCommit(false);
-        Bench.execute(connection, INSERT);
+        JdbcFixture.execute(connection, INSERT);
         wrapper.switchTo(reader);
 
         assertThatThrownBy(connection::commit).hasMessageContaining("switched to another physical connection");
 
-        assertThat(bench.branches().prepared()).isEmpty();
+        assertThat(fixture.branches().preparedBranches()).isEmpty();
         writer.commit();
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 
     @Test
     void rollsBackTheFormerSessionAfterASwitchInsideABranch() throws SQLException {
         connection.setAutoCommit(false);
-        Bench.execute(connection, INSERT);
+        JdbcFixture.execute(connection, INSERT);
         wrapper.switchTo(reader);
 
         connection.rollback();
 
         writer.commit();
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 
     @Test
@@ -125,6 +125,6 @@ class SessionSwitchIT {
 
             assertThatThrownBy(() -> statement.execute(INSERT)).isInstanceOf(BranchRefusedException.class);
         }
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 }

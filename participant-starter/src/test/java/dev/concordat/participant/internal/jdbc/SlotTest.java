@@ -27,73 +27,73 @@ class SlotTest {
     private static final BranchKey KEY = new BranchKey(ID, new BranchId("1"));
     private static final String GID = "ours";
     private static final Duration LONG = Duration.ofSeconds(40);
-    private static final Duration SOON = Duration.ofSeconds(15);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(15);
 
-    private final DatabaseIdentity here = new DatabaseIdentity("server", 1);
-    private final SlotGate gate = new SlotGate(new SlotGate.Bounds(0, LONG, Duration.ofSeconds(5)));
+    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+    private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONG, Duration.ofSeconds(5)));
 
     @BeforeEach
-    void thereAreFive() {
-        look(gate, here, 5);
+    void givenFiveSlots() {
+        scan(gate, identity, 5);
     }
 
-    private static void look(SlotGate gate, DatabaseIdentity database, int slots, String... prepared) {
-        gate.look(database, () -> List.of(prepared), gids -> new SlotGate.Seen(slots, gids));
+    private static void scan(SlotAllocator gate, DatabaseIdentity database, int slots, String... prepared) {
+        gate.scan(database, () -> List.of(prepared), gids -> new SlotAllocator.ScanResult(slots, gids));
     }
 
-    private SlotGate.Slot claim() {
-        return gate.claim(here, ID, 0, LONG);
+    private SlotAllocator.Slot claim() {
+        return gate.claim(identity, ID, 0, LONG);
     }
 
     private boolean isQuiet() {
-        return gate.isQuiet(here);
+        return gate.isIdle(identity);
     }
 
     @Test
     void slotIsHeldUntilThePreparedTransactionEnds() throws SQLException {
         assertThat(isQuiet()).isTrue();
-        SlotGate.Slot slot = claim();
+        SlotAllocator.Slot slot = claim();
         assertThat(isQuiet()).isFalse();
 
         slot.prepare(KEY, GID, () -> {});
-        slot.isPrepared();
-        slot.isOver();
+        slot.markPrepared();
+        slot.onEnd();
         assertThat(isQuiet()).as("it is prepared").isFalse();
 
-        gate.ended(here, GID, true);
+        gate.onCompleted(identity, GID, true);
         assertThat(isQuiet()).isTrue();
     }
 
     @Test
     void unpreparedBranchReleasesItsSlotOnce() throws SQLException {
-        SlotGate.Slot slot = claim();
+        SlotAllocator.Slot slot = claim();
         SQLException failed = new SQLException("no", "23505");
         assertThatThrownBy(() -> slot.prepare(KEY, GID, () -> {
                     throw failed;
                 }))
                 .isSameAs(failed);
 
-        slot.isOver();
-        slot.isOver();
-        slot.isPrepared();
+        slot.onEnd();
+        slot.onEnd();
+        slot.markPrepared();
 
         assertThat(isQuiet()).isTrue();
     }
 
     @Test
     void slotIsNotMarkedPreparedWithoutAPrepareAttempt() {
-        SlotGate.Slot slot = claim();
+        SlotAllocator.Slot slot = claim();
 
-        slot.isPrepared();
+        slot.markPrepared();
 
         assertThat(isQuiet()).isFalse();
-        slot.isOver();
+        slot.onEnd();
         assertThat(isQuiet()).isTrue();
     }
 
     @Test
     void serversOutOfSlotsErrorIsTrusted() {
-        SlotGate.Slot slot = claim();
+        SlotAllocator.Slot slot = claim();
 
         assertThatThrownBy(() -> slot.prepare(KEY, GID, () -> {
                     throw new NoSlotException(
@@ -102,70 +102,70 @@ class SlotTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("raise max_prepared_transactions");
 
-        assertThat(gate.admits(here)).isFalse();
+        assertThat(gate.hasFreeSlot(identity)).isFalse();
     }
 
     @Test
     void waitIsLimitedByTheTransactionTimeout() {
-        look(gate, here, 1, "somebody's");
+        scan(gate, identity, 1, "somebody's");
         long begin = System.nanoTime();
 
-        assertThatThrownBy(() -> gate.claim(here, ID, 0, Duration.ofMillis(1)))
+        assertThatThrownBy(() -> gate.claim(identity, ID, 0, Duration.ofMillis(1)))
                 .hasMessageContaining("is low on slots for prepared transactions");
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(SOON);
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(WAIT_LIMIT);
     }
 
     @Test
     void callThatMayUseAnotherServerDoesNotWait() {
         DatabaseIdentity free = new DatabaseIdentity("free", 1);
-        look(gate, here, 1, "somebody's");
-        look(gate, free, 1);
+        scan(gate, identity, 1, "somebody's");
+        scan(gate, free, 1);
         long begin = System.nanoTime();
 
-        assertThat(gate.refusal(List.of(here, free), 0)).isNull();
+        assertThat(gate.refusal(List.of(identity, free), 0)).isNull();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(SOON);
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(WAIT_LIMIT);
     }
 
     @Test
     void interruptedWaiterGetsNoSlot() {
-        look(gate, here, 1, "somebody's");
+        scan(gate, identity, 1, "somebody's");
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> gate.claim(here, ID, 0, LONG)).isInstanceOf(BranchRefusedException.class);
+        assertThatThrownBy(() -> gate.claim(identity, ID, 0, LONG)).isInstanceOf(BranchRefusedException.class);
 
         assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
     void failedCheckDoesNotBlockTheNext() {
-        assertThatThrownBy(() -> gate.look(
-                        here,
+        assertThatThrownBy(() -> gate.scan(
+                        identity,
                         () -> {
                             throw new IllegalStateException("away");
                         },
-                        never -> new SlotGate.Seen(0, List.of())))
+                        never -> new SlotAllocator.ScanResult(0, List.of())))
                 .hasMessage("away");
 
-        look(gate, here, 1, "somebody's");
+        scan(gate, identity, 1, "somebody's");
 
-        assertThat(gate.admits(here)).isFalse();
+        assertThat(gate.hasFreeSlot(identity)).isFalse();
     }
 
     @Test
     void oneCheckSufficesForAWaiter() throws Exception {
-        look(gate, here, 1, "somebody's");
-        CompletableFuture<@Nullable String> call = CompletableFuture.supplyAsync(() -> gate.refusal(List.of(here), 0));
+        scan(gate, identity, 1, "somebody's");
+        CompletableFuture<@Nullable String> call = CompletableFuture.supplyAsync(() -> gate.refusal(List.of(identity), 0));
         gate.awaitShortage();
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger checks = new AtomicInteger();
 
-        gate.glance(here, () -> {
-            looks.incrementAndGet();
-            return new SlotGate.Seen(2, List.of("somebody's"));
+        gate.scanIfContended(identity, () -> {
+            checks.incrementAndGet();
+            return new SlotAllocator.ScanResult(2, List.of("somebody's"));
         });
 
-        assertThat(looks).hasValue(1);
+        assertThat(checks).hasValue(1);
         assertThat(call.get()).isNull();
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -35,24 +35,24 @@ import org.postgresql.PGConnection;
 class StatementsIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private final Bench bench = new Bench(database);
+    private final JdbcFixture fixture = new JdbcFixture(database);
 
     @BeforeAll
     void createTables() {
-        bench.withTables();
-        bench.execute("create function writes(what text) returns text language plpgsql as"
+        fixture.withTables();
+        fixture.execute("create function writes(what text) returns text language plpgsql as"
                 + " 'begin insert into note values (what); return what; end'");
-        bench.execute("create function tells(what text) returns text language plpgsql as"
+        fixture.execute("create function tells(what text) returns text language plpgsql as"
                 + " 'begin perform pg_notify(''channel'', what); return what; end'");
-        bench.execute("create function passes_on(what text) returns text language sql as 'select tells(what)'");
-        bench.execute("create procedure works(what text) language plpgsql as"
+        fixture.execute("create function passes_on(what text) returns text language sql as 'select tells(what)'");
+        fixture.execute("create procedure works(what text) language plpgsql as"
                 + " 'begin insert into note values (what); end'");
     }
 
     @BeforeEach
     void clear() {
-        bench.prepared().forEach(gid -> bench.execute("rollback prepared '" + gid + "'"));
-        bench.execute("truncate note, concordat_fence");
+        fixture.prepared().forEach(gid -> fixture.execute("rollback prepared '" + gid + "'"));
+        fixture.execute("truncate note, concordat_fence");
     }
 
     @ParameterizedTest
@@ -78,10 +78,10 @@ class StatementsIT {
             })
     void outsideOfALocalTransactionNothingIsWritten(String sql) throws Exception {
         try (Connection listening = database.connect()) {
-            Bench.execute(listening, "listen channel");
-            BranchScope.Binding binding = bench.begin();
-            try (Connection connection = bench.connect()) {
-                assertThatThrownBy(() -> Bench.execute(connection, sql))
+            JdbcFixture.execute(listening, "listen channel");
+            BranchScope.Binding binding = fixture.begin();
+            try (Connection connection = fixture.connect()) {
+                assertThatThrownBy(() -> JdbcFixture.execute(connection, sql))
                         .isInstanceOf(BranchRefusedException.class)
                         .hasMessageContaining("@Transactional");
             } finally {
@@ -89,30 +89,30 @@ class StatementsIT {
             }
             assertThat(listening.unwrap(PGConnection.class).getNotifications()).isNullOrEmpty();
         }
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.query("select relname from pg_class where relname in ('copied', 'made')"))
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.query("select relname from pg_class where relname in ('copied', 'made')"))
                 .isEmpty();
     }
 
     @Test
     void readsAreAllowedOutsideALocalTransaction() throws Exception {
-        bench.execute("insert into note values ('x')");
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect();
+        fixture.execute("insert into note values ('x')");
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect();
                 PreparedStatement statement = connection.prepareStatement("select text from note");
                 ResultSet rows = statement.executeQuery()) {
             assertThat(rows.next()).isTrue();
         } finally {
             binding.close();
         }
-        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
     void serverRejectsOtherWritesOutsideALocalTransaction() throws Exception {
-        bench.execute("insert into note values ('old')");
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect()) {
+        fixture.execute("insert into note values ('old')");
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect()) {
             try (Statement batch = connection.createStatement()) {
                 batch.addBatch("insert into note values ('batch')");
                 assertThatThrownBy(batch::executeBatch).isInstanceOf(BranchRefusedException.class);
@@ -132,7 +132,7 @@ class StatementsIT {
         } finally {
             binding.close();
         }
-        assertThat(bench.notes()).containsExactly("old");
+        assertThat(fixture.notes()).containsExactly("old");
     }
 
     private static long copyIn(Connection connection, String text) throws SQLException {
@@ -150,9 +150,9 @@ class StatementsIT {
 
     @Test
     void statementCreatedBeforeTheGlobalTransactionCannotWrite() throws Exception {
-        try (Connection connection = bench.connect();
+        try (Connection connection = fixture.connect();
                 PreparedStatement early = connection.prepareStatement("insert into note values ('x')")) {
-            BranchScope.Binding binding = bench.begin();
+            BranchScope.Binding binding = fixture.begin();
             try {
                 assertThatThrownBy(early::executeUpdate).isInstanceOf(BranchRefusedException.class);
             } finally {
@@ -160,34 +160,34 @@ class StatementsIT {
             }
             assertThat(early.executeUpdate()).isOne();
         }
-        assertThat(bench.notes()).containsExactly("x");
+        assertThat(fixture.notes()).containsExactly("x");
     }
 
     @Test
     void readOnlyModeDoesNotLeakIntoThePool() throws Exception {
         try (Connection driver = database.connect()) {
-            BranchScope.Binding binding = bench.begin();
-            Connection connection = bench.connect(new KeptOpen(driver));
+            BranchScope.Binding binding = fixture.begin();
+            Connection connection = fixture.connect(new NonClosingConnection(driver));
             try {
-                Bench.execute(connection, "select 1");
+                JdbcFixture.execute(connection, "select 1");
                 connection.close();
             } finally {
                 binding.close();
             }
-            Bench.execute(driver, "insert into note values ('x')");
+            JdbcFixture.execute(driver, "insert into note values ('x')");
         }
     }
 
     @Test
     void afterReadingOutsideALocalTransactionMayWriteOnTheSameConnection() throws Exception {
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect()) {
-            Bench.execute(connection, "select 1");
-            Bench.local(connection, local -> Bench.execute(local, "insert into note values ('x')"));
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect()) {
+            JdbcFixture.execute(connection, "select 1");
+            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')"));
         } finally {
             binding.close();
         }
-        assertThat(bench.prepared()).hasSize(1);
+        assertThat(fixture.prepared()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -201,43 +201,43 @@ class StatementsIT {
                 "insert into note values ('y'); commit; insert into note values ('z')"
             })
     void aTransactionCommandSentAsSqlIsRefusedBeforeItDoesAnything(String sql) throws Exception {
-        assertThatThrownBy(() -> bench.inBranch(connection -> {
-                    Bench.execute(connection, "insert into note values ('x')");
-                    Bench.execute(connection, sql);
+        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
+                    JdbcFixture.execute(connection, sql);
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("sent as SQL");
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.prepared()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.prepared()).isEmpty();
     }
 
     @Test
     void wordsOfTransactionCommandsElsewhereDoNoHarm() throws Exception {
-        bench.inBranch(connection -> {
-            Bench.execute(connection, "insert into note values ('commit; rollback')");
-            Bench.execute(connection, "savepoint here");
-            Bench.execute(connection, "rollback to savepoint here");
-            Bench.execute(connection, "prepare planned as select case when true then 1 end");
-            Bench.execute(connection, "deallocate planned");
+        fixture.inBranch(connection -> {
+            JdbcFixture.execute(connection, "insert into note values ('commit; rollback')");
+            JdbcFixture.execute(connection, "savepoint here");
+            JdbcFixture.execute(connection, "rollback to savepoint here");
+            JdbcFixture.execute(connection, "prepare planned as select case when true then 1 end");
+            JdbcFixture.execute(connection, "deallocate planned");
         });
-        assertThat(bench.prepared()).hasSize(1);
+        assertThat(fixture.prepared()).hasSize(1);
     }
 
     @Test
     void branchEndedOnTheDriverConnectionForcesAnAbort() throws Exception {
-        assertThatThrownBy(() -> bench.inBranch(connection -> {
-                    Bench.execute(connection, "insert into note values ('x')");
+        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
                     connection.unwrap(org.postgresql.core.BaseConnection.class).commit();
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL");
-        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
     @Test
     void branchEndedDuringAStatementIsDetectedImmediately() throws Exception {
-        assertThatThrownBy(() -> bench.inBranch(connection -> {
-                    Bench.execute(connection, "insert into note values ('x')");
+        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
                     // Dynamic SQL run through the driver itself, which no statement text reveals.
                     try (PreparedStatement hidden = connection.prepareStatement("select 1")) {
                         hidden.unwrap(PreparedStatement.class).execute();
@@ -249,7 +249,7 @@ class StatementsIT {
                     }
                 }))
                 .isInstanceOf(BranchRefusedException.class);
-        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
     @ParameterizedTest
@@ -263,46 +263,46 @@ class StatementsIT {
             })
     void aTransactionThatOnlyNotifiesIsNotTakenForReading(String sql) throws Exception {
         try (Connection listening = database.connect()) {
-            Bench.execute(listening, "listen channel");
-            assertThatThrownBy(() -> bench.inBranch(connection -> Bench.execute(connection, sql)))
+            JdbcFixture.execute(listening, "listen channel");
+            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, sql)))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("NOTIFY")
                     .hasMessageContaining("@TransactionalEventListener");
             assertThat(listening.unwrap(PGConnection.class).getNotifications()).isNullOrEmpty();
         }
-        assertThat(bench.prepared()).isEmpty();
+        assertThat(fixture.prepared()).isEmpty();
     }
 
     @Test
     void aColumnWhoseNameIsNotifyIsReadAsAnyOther() throws Exception {
-        bench.inBranch(connection -> {
+        fixture.inBranch(connection -> {
             connection.setReadOnly(true);
-            Bench.execute(connection, "select 1 as notify");
+            JdbcFixture.execute(connection, "select 1 as notify");
         });
-        assertThat(bench.prepared()).isEmpty();
-        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(fixture.prepared()).isEmpty();
+        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
     void writeByAFunctionInASelectIsPrepared() throws Exception {
-        bench.inBranch(connection -> Bench.execute(connection, "select writes('x')"));
-        assertThat(bench.prepared()).hasSize(1);
+        fixture.inBranch(connection -> JdbcFixture.execute(connection, "select writes('x')"));
+        assertThat(fixture.prepared()).hasSize(1);
     }
 
     @Test
     void copyOnTheDriverConnectionIsPrepared() throws Exception {
-        bench.inBranch(connection -> copyIn(connection, "x"));
-        assertThat(bench.prepared()).hasSize(1);
-        assertThat(bench.resource().carryOut(Order.COMMIT, bench.key("1")).result())
+        fixture.inBranch(connection -> copyIn(connection, "x"));
+        assertThat(fixture.prepared()).hasSize(1);
+        assertThat(fixture.resource().carryOut(Order.COMMIT, fixture.key("1")).result())
                 .isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("x");
+        assertThat(fixture.notes()).containsExactly("x");
     }
 
     @Test
     void theIsolationLevelMayBeSetByTheFirstStatement() {
-        assertThatCode(() -> bench.inBranch(connection -> {
-                    Bench.execute(connection, "set transaction isolation level serializable");
-                    Bench.execute(connection, "insert into note values ('x')");
+        assertThatCode(() -> fixture.inBranch(connection -> {
+                    JdbcFixture.execute(connection, "set transaction isolation level serializable");
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
                 }))
                 .doesNotThrowAnyException();
     }
@@ -311,9 +311,9 @@ class StatementsIT {
     void branchThatLocksATableFirstSeesEarlierCommits() throws Exception {
         Connection other = database.connect();
         other.setAutoCommit(false);
-        Bench.execute(other, "lock table note");
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect()) {
+        JdbcFixture.execute(other, "lock table note");
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect()) {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {
@@ -334,10 +334,10 @@ class StatementsIT {
 
     private void insertAndCommit(Connection other) {
         try (other) {
-            org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !bench.query(
+            org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> !fixture.query(
                             "select 'x' from pg_locks where not granted")
                     .isEmpty());
-            Bench.execute(other, "insert into note values ('once')");
+            JdbcFixture.execute(other, "insert into note values ('once')");
             other.commit();
         } catch (SQLException e) {
             throw new IllegalStateException(e);
@@ -354,23 +354,23 @@ class StatementsIT {
             })
     void unpreparableWorkIsExplained(String row) throws Exception {
         String[] cells = row.split("\\|", -1);
-        assertThatThrownBy(() -> bench.inBranch(connection -> {
-                    Bench.execute(connection, cells[0]);
-                    Bench.execute(connection, "insert into note values ('x')");
+        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+                    JdbcFixture.execute(connection, cells[0]);
+                    JdbcFixture.execute(connection, "insert into note values ('x')");
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("branch 1 cannot be prepared")
                 .hasMessageContaining(cells[1]);
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 
     @Test
     void workAfterItsAbortIsRejectedWithTheReason() throws Exception {
-        BranchScope.Binding binding = bench.begin();
-        bench.resource().carryOut(Order.ABORT, bench.key("1"));
-        try (Connection connection = bench.connect()) {
+        BranchScope.Binding binding = fixture.begin();
+        fixture.resource().carryOut(Order.ABORT, fixture.key("1"));
+        try (Connection connection = fixture.connect()) {
             assertThatThrownBy(() ->
-                            Bench.local(connection, local -> Bench.execute(local, "insert into note values ('x')")))
+                            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("has already ended; this work came too late");
         } finally {
@@ -380,8 +380,8 @@ class StatementsIT {
 
     @Test
     void statementsAndMetaDataReturnTheirOwnConnection() throws Exception {
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect();
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect();
                 PreparedStatement statement = connection.prepareStatement("select ?")) {
             assertThat(statement.getConnection()).isSameAs(connection);
             assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
@@ -395,13 +395,13 @@ class StatementsIT {
 
     @Test
     void aStatementOfNoTransactionOnTheConnectionOfABranchIsRefused() throws Exception {
-        BranchScope.Binding binding = bench.begin();
-        try (Connection connection = bench.connect()) {
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect()) {
             connection.setAutoCommit(false);
-            Bench.execute(connection, "insert into note values ('x')");
+            JdbcFixture.execute(connection, "insert into note values ('x')");
             BranchScope.Binding none = BranchScope.bindNone();
             try {
-                assertThatThrownBy(() -> Bench.execute(connection, "insert into note values ('y')"))
+                assertThatThrownBy(() -> JdbcFixture.execute(connection, "insert into note values ('y')"))
                         .isInstanceOf(BranchRefusedException.class)
                         .hasMessageContaining("REQUIRES_NEW");
             } finally {
@@ -411,6 +411,6 @@ class StatementsIT {
         } finally {
             binding.close();
         }
-        assertThat(bench.notes()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
     }
 }

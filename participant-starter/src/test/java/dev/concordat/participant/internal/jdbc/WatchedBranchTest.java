@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
-import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
-import static dev.concordat.participant.internal.jdbc.ScriptedBench.update;
+import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.INSERT;
+import static dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture.update;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -18,39 +18,39 @@ import org.postgresql.core.BaseConnection;
 /** Tests which branches the watcher checks, and for how long. */
 class WatchedBranchTest {
 
-    private static final String LOOK = "with recursive queue";
+    private static final String WAIT_QUERY = "with recursive queue";
     private static final String CANCEL = "pg_cancel_backend";
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(20);
 
     /** Longer than the time before the watcher checks a statement, plus one tick. */
-    private static final Duration A_WHILE = Duration.ofMillis(500);
+    private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
-    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
-    private final ScriptedDatabase server = bench.server;
-    private Connection connection = bench.connection();
+    private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
+    private final ScriptedDatabase server = fixture.server;
+    private Connection connection = fixture.connection();
 
     WatchedBranchTest() throws SQLException {}
 
     @BeforeEach
-    void everybodyWaitsForLong() {
-        server.answers(
-                LOOK, "backend,waited,tables,gid", new Object[] {ScriptedDatabase.PROCESS, 60_000L, "account", null});
+    void givenLongLockWaits() {
+        server.returnRows(
+                WAIT_QUERY, "backend,waited,tables,gid", new Object[] {ScriptedDatabase.PROCESS, 60_000L, "account", null});
     }
 
     @AfterEach
     void end() throws SQLException {
         connection.close();
-        bench.close();
+        fixture.close();
     }
 
-    private void nobodyLooks() {
+    private void assertNoChecks() {
         server.sent().clear();
-        await().during(A_WHILE).atMost(SOON).until(() -> !bench.hasSent(LOOK));
+        await().during(SHORT_WAIT).atMost(WAIT_LIMIT).until(() -> !fixture.hasSent(WAIT_QUERY));
     }
 
     @Test
     void blockedStatementIsCancelledAndExplained() {
-        server.waitsInVain("update account");
+        server.blockOn("update account");
 
         assertThatThrownBy(() -> update(connection, "update account set balance = 0"))
                 .hasMessageContaining("has waited longer than 10000 ms for a lock on account");
@@ -60,19 +60,19 @@ class WatchedBranchTest {
     void noChecksRunBetweenStatements() throws SQLException {
         update(connection, INSERT);
 
-        nobodyLooks();
+        assertNoChecks();
     }
 
     @Test
     void unwrappedConnectionIsWatchedUntilTheBranchEnds() throws SQLException {
         connection.unwrap(BaseConnection.class);
-        await().atMost(SOON).until(() -> bench.hasSent(CANCEL));
+        await().atMost(WAIT_LIMIT).until(() -> fixture.hasSent(CANCEL));
 
         connection.rollback();
 
         // A check that was in flight may still arrive.
-        await().during(A_WHILE).atMost(SOON).until(() -> {
-            boolean quiet = !bench.hasSent(LOOK);
+        await().during(SHORT_WAIT).atMost(WAIT_LIMIT).until(() -> {
+            boolean quiet = !fixture.hasSent(WAIT_QUERY);
             server.sent().clear();
             return quiet;
         });
@@ -83,20 +83,20 @@ class WatchedBranchTest {
         update(connection, "set local lock_timeout = '3s'");
         connection.unwrap(BaseConnection.class);
 
-        await().atMost(SOON).until(() -> bench.hasSent(LOOK));
-        await().during(A_WHILE).atMost(SOON).until(() -> !bench.hasSent(CANCEL));
+        await().atMost(WAIT_LIMIT).until(() -> fixture.hasSent(WAIT_QUERY));
+        await().during(SHORT_WAIT).atMost(WAIT_LIMIT).until(() -> !fixture.hasSent(CANCEL));
     }
 
     @Test
     void sessionsInitialLockTimeoutIsLeftToTheServer() throws SQLException {
-        server.answers(
+        server.returnRows(
                 "pg_database d",
                 "server,oid,name,session_user_name,role_name,superuser,lock_timeout,standby,backend,started",
                 new Object[] {"server", 1L, "db1", "app", "app", false, "3s", false, 7, 0L});
-        connection = bench.connection();
+        connection = fixture.connection();
         connection.unwrap(BaseConnection.class);
 
-        await().atMost(SOON).until(() -> bench.hasSent(LOOK));
-        await().during(A_WHILE).atMost(SOON).until(() -> !bench.hasSent(CANCEL));
+        await().atMost(WAIT_LIMIT).until(() -> fixture.hasSent(WAIT_QUERY));
+        await().during(SHORT_WAIT).atMost(WAIT_LIMIT).until(() -> !fixture.hasSent(CANCEL));
     }
 }

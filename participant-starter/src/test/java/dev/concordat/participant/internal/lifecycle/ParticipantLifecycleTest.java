@@ -10,7 +10,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.delivery.OrderDelivery;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
@@ -26,25 +26,25 @@ import org.springframework.context.support.StaticApplicationContext;
 
 class ParticipantLifecycleTest {
 
-    private static final int BOUND = 10_000;
+    private static final int LIMIT = 10_000;
 
     private final ApplicationContext context = new StaticApplicationContext();
-    private final DataSourceRegistry arrivals = mock();
+    private final DataSourceRegistry registry = mock();
     private final BranchAdmission admission = mock();
     private final Runnable resolver = mock();
     private final Runnable started = mock();
-    private final Delivery delivery = mock();
+    private final OrderDelivery orderDelivery = mock();
     private final ParticipantLifecycle lifecycle = new ParticipantLifecycle(
             context,
-            new RegisteredDatabases(arrivals),
+            new RegisteredDatabases(registry),
             new CoordinatorContact(Duration.ZERO),
             resolver,
-            () -> delivery,
+            () -> orderDelivery,
             started,
             Duration.ofMillis(20));
 
     ParticipantLifecycleTest() {
-        when(arrivals.admission()).thenReturn(admission);
+        when(registry.admission()).thenReturn(admission);
     }
 
     @AfterEach
@@ -56,9 +56,9 @@ class ParticipantLifecycleTest {
     void repeatsRecoveryAndTheDatabaseChecks() {
         lifecycle.start();
 
-        verify(resolver, timeout(BOUND).atLeast(2)).run();
-        verify(arrivals, timeout(BOUND).atLeast(2)).watch();
-        verify(admission, timeout(BOUND).atLeast(2)).lookForSlots();
+        verify(resolver, timeout(LIMIT).atLeast(2)).run();
+        verify(registry, timeout(LIMIT).atLeast(2)).checkDatabases();
+        verify(admission, timeout(LIMIT).atLeast(2)).scanOnShortage();
     }
 
     @Test
@@ -66,9 +66,9 @@ class ParticipantLifecycleTest {
         lifecycle.beforeFirstBranch(OwningCluster.STANDARD);
         lifecycle.start();
 
-        InOrder order = inOrder(delivery);
-        order.verify(delivery, times(1)).start();
-        order.verify(delivery).renewForBranch(OwningCluster.STANDARD);
+        InOrder order = inOrder(orderDelivery);
+        order.verify(orderDelivery, times(1)).start();
+        order.verify(orderDelivery).renewForBranch(OwningCluster.STANDARD);
         order.verifyNoMoreInteractions();
     }
 
@@ -80,9 +80,9 @@ class ParticipantLifecycleTest {
 
         lifecycle.onApplicationEvent(new ContextRefreshedEvent(context));
 
-        InOrder order = inOrder(started, delivery);
+        InOrder order = inOrder(started, orderDelivery);
         order.verify(started).run();
-        order.verify(delivery).renewSoon();
+        order.verify(orderDelivery).renewAsync();
     }
 
     @Test
@@ -91,22 +91,22 @@ class ParticipantLifecycleTest {
         lifecycle.onApplicationEvent(new ContextClosedEvent(context));
 
         lifecycle.stop();
-        verify(delivery).drain();
-        verify(delivery, never()).stop();
+        verify(orderDelivery).drain();
+        verify(orderDelivery, never()).stop();
 
         lifecycle.destroy();
-        verify(delivery).stop();
+        verify(orderDelivery).stop();
     }
 
     @Test
     void aStoppedContextRegistersAgainWhenItRestarts() {
         lifecycle.start();
         lifecycle.stop();
-        verify(delivery).stop();
+        verify(orderDelivery).stop();
         assertThat(lifecycle.isRunning()).isFalse();
 
         lifecycle.start();
 
-        verify(delivery, times(2)).start();
+        verify(orderDelivery, times(2)).start();
     }
 }

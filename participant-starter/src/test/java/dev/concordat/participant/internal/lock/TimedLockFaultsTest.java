@@ -11,7 +11,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionId;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Tests timed locks against coordinators that lose responses or fail. */
 class TimedLockFaultsTest {
 
-    private static final Answer GRANTED = new Answer(200, "{\"token\":7}");
+    private static final Response GRANTED = new Response(200, "{\"token\":7}");
 
     private final StubCoordinator first = new StubCoordinator();
     private final StubCoordinator second = new StubCoordinator();
@@ -55,8 +55,8 @@ class TimedLockFaultsTest {
 
     @Test
     void lostGrantIsRequestedAgainForTheSameHolder() {
-        first.behave(request -> new Answer(0, ""));
-        second.behave(request -> GRANTED);
+        first.respondWith(request -> new Response(0, ""));
+        second.respondWith(request -> GRANTED);
 
         assertThat(locks.tryAcquire("job", Duration.ofMinutes(1)).orElseThrow().token())
                 .isEqualTo(7);
@@ -66,7 +66,7 @@ class TimedLockFaultsTest {
 
     @Test
     void olderCoordinatorIsNotMistakenForAHeldLock() {
-        first.behave(request -> new Answer(404, "{\"type\":\"urn:concordat:problem:not-found\"}"));
+        first.respondWith(request -> new Response(404, "{\"type\":\"urn:concordat:problem:not-found\"}"));
 
         assertThatThrownBy(() -> locks.tryAcquire("job", Duration.ofMinutes(1)))
                 .hasMessageContaining("do not support locks");
@@ -74,7 +74,7 @@ class TimedLockFaultsTest {
 
     @Test
     void nameWithASlashGoesIntoThePathOnlyForOlderCoordinators() {
-        first.behave(request -> request.path().equals("/v1/lock") ? problem(404, "not-found") : GRANTED);
+        first.respondWith(request -> request.path().equals("/v1/lock") ? problem(404, "not-found") : GRANTED);
 
         assertThat(locks.tryAcquire("a/b", Duration.ofMinutes(1))).isPresent();
         assertThat(first.requests())
@@ -103,20 +103,20 @@ class TimedLockFaultsTest {
     void lockThatCannotBeKeptAbortsTheTransaction() {
         AtomicBoolean failed = new AtomicBoolean();
         BranchScope scope = releaseInTransactionOfAnHour(
-                ttl -> failed.get() ? GRANTED : new Answer(200, "truncated"), () -> failed.set(true));
+                ttl -> failed.get() ? GRANTED : new Response(200, "truncated"), () -> failed.set(true));
 
-        assertThat(scope.branches().fatalCause().orElseThrow().reason()).isEqualTo("coordinator-unavailable");
+        assertThat(scope.branches().globalAbortCause().orElseThrow().reason()).isEqualTo("coordinator-unavailable");
     }
 
-    private BranchScope releaseInTransactionOfAnHour(Function<Duration, Answer> renewal) {
+    private BranchScope releaseInTransactionOfAnHour(Function<Duration, Response> renewal) {
         return releaseInTransactionOfAnHour(renewal, () -> {});
     }
 
     /** Returns once the lock is released. The stub grants the completion lock, as if the transaction had finished. */
-    private BranchScope releaseInTransactionOfAnHour(Function<Duration, Answer> renewal, Runnable afterClose) {
+    private BranchScope releaseInTransactionOfAnHour(Function<Duration, Response> renewal, Runnable afterClose) {
         Stream.of(first, second)
                 .forEach(node ->
-                        node.behave(request -> renewedTtl(request).map(renewal).orElse(GRANTED)));
+                        node.respondWith(request -> renewedTtl(request).map(renewal).orElse(GRANTED)));
         TimedLock lock = locks.tryAcquire("job", Duration.ofSeconds(1)).orElseThrow();
         BranchScope scope = new BranchScope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
@@ -149,14 +149,14 @@ class TimedLockFaultsTest {
                 : Optional.empty();
     }
 
-    private static Answer problem(int status, String slug) {
-        return new Answer(status, "{\"type\":\"urn:concordat:problem:" + slug + "\"}");
+    private static Response problem(int status, String slug) {
+        return new Response(status, "{\"type\":\"urn:concordat:problem:" + slug + "\"}");
     }
 
     @Test
     void reentryAndUnlockFailIfRenewalsFailedForLongerThanTheTtl() {
-        first.behave(request -> request.body().contains("token")
-                ? new Answer(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
+        first.respondWith(request -> request.body().contains("token")
+                ? new Response(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
                 : GRANTED);
         try (IntegrationLockRegistry registry = new IntegrationLockRegistry(locks, Duration.ofMillis(90))) {
             Lock lock = registry.obtain("job");

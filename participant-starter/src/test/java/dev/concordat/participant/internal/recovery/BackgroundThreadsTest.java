@@ -34,11 +34,11 @@ class BackgroundThreadsTest {
 
     @Test
     void errorIsLoggedAndALoggingFailureStopsNothing() {
-        List<ILoggingEvent> said = new CopyOnWriteArrayList<>();
+        List<ILoggingEvent> output = new CopyOnWriteArrayList<>();
         AppenderBase<ILoggingEvent> failing = new AppenderBase<>() {
             @Override
             public synchronized void doAppend(ILoggingEvent event) {
-                said.add(event);
+                output.add(event);
                 throw new OutOfMemoryError("a test's");
             }
 
@@ -61,7 +61,7 @@ class BackgroundThreadsTest {
         } finally {
             logger.detachAppender(failing);
         }
-        assertThat(said).singleElement().extracting(ILoggingEvent::getLevel).isEqualTo(Level.ERROR);
+        assertThat(output).singleElement().extracting(ILoggingEvent::getLevel).isEqualTo(Level.ERROR);
         assertThat(thrown.getSuppressed()).singleElement().isInstanceOf(OutOfMemoryError.class);
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that background inquiries, renewals and checks continue after any failure. */
 class BackgroundWorkTest {
 
-    static Stream<Supplier<Throwable>> whateverIsThrown() {
+    static Stream<Supplier<Throwable>> failures() {
         return Stream.of(
                 () -> new OutOfMemoryError("a test's"),
                 StackOverflowError::new,
@@ -23,18 +23,18 @@ class BackgroundWorkTest {
     }
 
     @SuppressWarnings("unchecked")
-    private static <T extends Throwable> void sneak(Throwable thrown) throws T {
+    private static <T extends Throwable> void sneakyThrow(Throwable thrown) throws T {
         throw (T) thrown;
     }
 
     @ParameterizedTest
-    @MethodSource("whateverIsThrown")
+    @MethodSource("failures")
     void taskRunsAgainAfterAnyThrowable(Supplier<Throwable> thrown) {
         AtomicInteger rounds = new AtomicInteger();
         try (BackgroundWork work = new BackgroundWork(1)) {
             work.repeat("a test's", Duration.ofMillis(1), () -> {
                 if (rounds.incrementAndGet() < 3) {
-                    BackgroundWorkTest.<RuntimeException>sneak(thrown.get());
+                    BackgroundWorkTest.<RuntimeException>sneakyThrow(thrown.get());
                 }
             });
 

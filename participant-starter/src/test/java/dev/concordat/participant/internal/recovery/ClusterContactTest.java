@@ -13,7 +13,7 @@ class ClusterContactTest {
     private long now = Long.MAX_VALUE - 5; // A clock that wraps, as nanoTime may.
     private final ClusterContact contact = new ClusterContact(Duration.ofSeconds(30), () -> now, () -> wall);
 
-    private void pass(long seconds) {
+    private void advance(long seconds) {
         now += Duration.ofSeconds(seconds).toNanos();
         wall = wall.plusSeconds(seconds);
     }
@@ -25,55 +25,55 @@ class ClusterContactTest {
 
     @Test
     void toleratesAShortOutage() {
-        contact.answered(Duration.ZERO);
-        contact.silent();
-        pass(30);
-        contact.silent();
+        contact.onRegistered(Duration.ZERO);
+        contact.onUnreachable();
+        advance(30);
+        contact.onUnreachable();
 
         assertThat(contact.refusal()).isNull();
     }
 
     @Test
     void longOutageRejectsBranchesUntilACoordinatorResponds() {
-        contact.silent();
-        pass(20);
-        contact.silent();
-        pass(11);
+        contact.onUnreachable();
+        advance(20);
+        contact.onUnreachable();
+        advance(11);
         assertThat(contact.refusal()).startsWith("no coordinator has accepted this instance's registration for 31 s");
 
-        contact.answered(Duration.ZERO);
+        contact.onRegistered(Duration.ZERO);
         assertThat(contact.refusal()).isNull();
     }
 
     @Test
     void zeroLimitNeverRejectsBranchesForAnOutage() {
-        ClusterContact patient = new ClusterContact(Duration.ZERO, () -> now, () -> wall);
-        patient.silent();
-        pass(100_000);
+        ClusterContact longTimeout = new ClusterContact(Duration.ZERO, () -> now, () -> wall);
+        longTimeout.onUnreachable();
+        advance(100_000);
 
-        assertThat(patient.refusal()).isNull();
+        assertThat(longTimeout.refusal()).isNull();
     }
 
     @Test
     void restoredCoordinatorsBlockBranchesForTheReportedTime() {
-        contact.answered(Duration.ofMinutes(4));
-        pass(239);
+        contact.onRegistered(Duration.ofMinutes(4));
+        advance(239);
         assertThat(contact.refusal()).contains("restored from a backup").endsWith("for another 2 s");
 
-        pass(1);
+        advance(1);
         assertThat(contact.refusal()).isNull();
     }
 
     @Test
     void branchesStayBlockedIfRestoredCoordinatorsGoSilent() {
-        contact.answered(Duration.ofMinutes(4));
-        contact.silent();
+        contact.onRegistered(Duration.ofMinutes(4));
+        contact.onUnreachable();
         assertThat(contact.refusal()).contains("restored from a backup");
 
-        pass(241);
-        contact.silent();
+        advance(241);
+        contact.onUnreachable();
         assertThat(contact.refusal()).isNull();
-        pass(31);
+        advance(31);
         assertThat(contact.refusal()).startsWith("no coordinator");
     }
 
@@ -81,9 +81,9 @@ class ClusterContactTest {
     void transactionBegunBeforeTheReopeningStaysRejected() {
         TransactionId before = TransactionId.of(1_800_000_009_000L, new byte[TransactionId.RANDOM_BYTES]);
         TransactionId after = TransactionId.of(1_800_000_012_000L, new byte[TransactionId.RANDOM_BYTES]);
-        contact.answered(Duration.ofSeconds(10));
-        pass(12);
-        contact.answered(Duration.ZERO);
+        contact.onRegistered(Duration.ofSeconds(10));
+        advance(12);
+        contact.onRegistered(Duration.ZERO);
 
         assertThat(contact.refusal(before)).contains("start a new transaction");
         assertThat(contact.refusal(after)).isNull();
@@ -91,10 +91,10 @@ class ClusterContactTest {
 
     @Test
     void silentCoordinatorsAreProbedBeforeABranchBegins() {
-        contact.lookBy(() -> contact.answered(Duration.ofMinutes(4)));
+        contact.setRenewal(() -> contact.onRegistered(Duration.ofMinutes(4)));
         assertThat(contact.refusal()).isNull();
 
-        contact.silent();
+        contact.onUnreachable();
 
         assertThat(contact.refusal()).contains("restored from a backup");
     }
@@ -102,13 +102,13 @@ class ClusterContactTest {
     /** A health check must not wait for unresponsive coordinators. */
     @Test
     void statusQueryUsesTheKnownStateWithoutProbing() {
-        contact.lookBy(() -> {
+        contact.setRenewal(() -> {
             throw new AssertionError("nobody is to be asked");
         });
-        contact.silent();
+        contact.onUnreachable();
 
         assertThat(contact.isOpen()).isTrue();
-        pass(31);
+        advance(31);
         assertThat(contact.isOpen()).isFalse();
     }
 }

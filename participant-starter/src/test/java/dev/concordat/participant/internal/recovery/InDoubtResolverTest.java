@@ -12,7 +12,7 @@ import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -35,7 +35,7 @@ class InDoubtResolverTest {
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final Prepared resource = new Prepared();
+    private final FakeResource resource = new FakeResource();
     private final PhaseTwo phaseTwo = new PhaseTwo(resource.router(), 1, Duration.ofSeconds(20));
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
@@ -56,11 +56,11 @@ class InDoubtResolverTest {
         coordinator.close();
     }
 
-    private static final class Prepared implements StubResource {
+    private static final class FakeResource implements StubResource {
         private final List<PreparedBranch> branches = new ArrayList<>();
         private final List<String> done = new ArrayList<>();
 
-        void holds(String branch, Duration age) {
+        void addBranch(String branch, Duration age) {
             branches.add(new PreparedBranch(new BranchKey(ID, new BranchId(branch)), age, TIMEOUT));
         }
 
@@ -76,21 +76,21 @@ class InDoubtResolverTest {
         }
     }
 
-    private void tell(String... branchesAndOutcomes) {
+    private void givenOutcomes(String... branchesAndOutcomes) {
         List<String> outcomes = new ArrayList<>();
         for (int i = 0; i < branchesAndOutcomes.length; i += 2) {
             outcomes.add("{\"transaction\":\"" + ID + "\",\"branch\":\"" + branchesAndOutcomes[i] + "\",\"outcome\":\""
                     + branchesAndOutcomes[i + 1] + "\"}");
         }
-        coordinator.behave(request -> new Answer(200, "{\"outcomes\":[" + String.join(",", outcomes) + "]}"));
+        coordinator.respondWith(request -> new Response(200, "{\"outcomes\":[" + String.join(",", outcomes) + "]}"));
     }
 
     @Test
     void executesTheCoordinatorsOutcomes() {
-        resource.holds("1", TIMEOUT);
-        resource.holds("2", TIMEOUT);
-        resource.holds("3", TIMEOUT);
-        tell("1", "commit", "2", "abort", "3", "pending");
+        resource.addBranch("1", TIMEOUT);
+        resource.addBranch("2", TIMEOUT);
+        resource.addBranch("3", TIMEOUT);
+        givenOutcomes("1", "commit", "2", "abort", "3", "pending");
 
         resolver.run();
 
@@ -99,7 +99,7 @@ class InDoubtResolverTest {
 
     @Test
     void sendsNoInquiryWithinTheGracePeriod() {
-        resource.holds("1", GRACE.minusSeconds(1));
+        resource.addBranch("1", GRACE.minusSeconds(1));
 
         resolver.run();
 
@@ -108,8 +108,8 @@ class InDoubtResolverTest {
 
     @Test
     void inquiryNamesTheParticipantAndWhetherTheBranchExpired() {
-        resource.holds("1", GRACE);
-        resource.holds("2", TIMEOUT.plusSeconds(1));
+        resource.addBranch("1", GRACE);
+        resource.addBranch("2", TIMEOUT.plusSeconds(1));
 
         resolver.run();
 
@@ -121,8 +121,8 @@ class InDoubtResolverTest {
 
     @Test
     void doesNothingWithoutAResponse() {
-        resource.holds("1", TIMEOUT);
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        resource.addBranch("1", TIMEOUT);
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
 
         resolver.run();
 

@@ -10,7 +10,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.client.LeaseReply;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.participant.testapp.StubCoordinator.Answer;
+import dev.concordat.participant.testapp.StubCoordinator.Response;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
 import java.net.URI;
@@ -37,18 +37,18 @@ class LeaseTest {
     private final Lease lease = leaseOf(List.of("i-1"));
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(Lease.class);
-    private final ListAppender<ILoggingEvent> said = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
     void listen() {
         logger.setLevel(Level.INFO);
-        said.start();
-        logger.addAppender(said);
+        log.start();
+        logger.addAppender(log);
     }
 
     @AfterEach
     void stop() {
-        logger.detachAppender(said);
+        logger.detachAppender(log);
         logger.setLevel(null);
         coordinator.close();
     }
@@ -69,14 +69,14 @@ class LeaseTest {
                 nanos::get);
     }
 
-    private List<String> asked() {
+    private List<String> requests() {
         return coordinator.requests().stream()
                 .map(request -> request.method() + " " + request.path())
                 .toList();
     }
 
     private long count(String text) {
-        return said.list.stream()
+        return log.list.stream()
                 .filter(event -> event.getMessage().startsWith(text))
                 .count();
     }
@@ -85,26 +85,26 @@ class LeaseTest {
     void registersRenewsAndLeaves() {
         lease.renew();
         lease.renew();
-        lease.end();
+        lease.close();
 
-        assertThat(asked()).containsExactly("PUT " + PATH, "PUT " + PATH, "DELETE " + PATH);
+        assertThat(requests()).containsExactly("PUT " + PATH, "PUT " + PATH, "DELETE " + PATH);
         assertThat(count("Registered with the coordinators")).isOne();
     }
 
-    private static Answer withoutPolling(StubCoordinator.Request sent) {
+    private static Response withoutPolling(StubCoordinator.Request sent) {
         return sent.body().contains("channel")
-                ? new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}")
-                : new Answer(200, "{}");
+                ? new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}")
+                : new Response(200, "{}");
     }
 
     @Test
     void fallsBackToCallbacksUntilTheCoordinatorsSupportPolling() {
         request = new LeaseRequest("http://localhost:1", null, "i-1", List.of());
-        coordinator.behave(LeaseTest::withoutPolling);
+        coordinator.respondWith(LeaseTest::withoutPolling);
         lease.renew();
         assertThat(lease.status().kind()).isEqualTo(LeaseReply.Kind.CALLBACKS);
 
-        coordinator.behave(sent -> new Answer(200, "{\"channel\":\"i-1\"}"));
+        coordinator.respondWith(sent -> new Response(200, "{\"channel\":\"i-1\"}"));
         lease.renew();
         assertThat(lease.status().kind()).isEqualTo(LeaseReply.Kind.POLLING);
     }
@@ -112,7 +112,7 @@ class LeaseTest {
     @Test
     void aJobWithOldCoordinatorsReportsTheProblemAndStillBeginsBranches() {
         request = new LeaseRequest(null, null, "i-1", null);
-        coordinator.behave(LeaseTest::withoutPolling);
+        coordinator.respondWith(LeaseTest::withoutPolling);
 
         lease.renew();
 
@@ -123,95 +123,95 @@ class LeaseTest {
     @Test
     void aRegisteredInstanceLeavesWhenItsDatabasesConflict() {
         lease.renew();
-        coordinator.behave(sent -> new Answer(409, "{\"type\":\"urn:concordat:problem:database-conflict\"}"));
+        coordinator.respondWith(sent -> new Response(409, "{\"type\":\"urn:concordat:problem:database-conflict\"}"));
 
         lease.renew();
 
-        assertThat(asked()).endsWith("DELETE " + PATH);
+        assertThat(requests()).endsWith("DELETE " + PATH);
     }
 
     @Test
     void aDatabaseConflictRefusesBranchesUntilARegistrationSucceeds() {
-        coordinator.behave(sent ->
-                new Answer(409, "{\"type\":\"urn:concordat:problem:database-conflict\",\"detail\":\"a and b\"}"));
+        coordinator.respondWith(sent ->
+                new Response(409, "{\"type\":\"urn:concordat:problem:database-conflict\",\"detail\":\"a and b\"}"));
         lease.renew();
-        coordinator.behave(sent -> new Answer(403, "{\"type\":\"urn:concordat:problem:forbidden\"}"));
+        coordinator.respondWith(sent -> new Response(403, "{\"type\":\"urn:concordat:problem:forbidden\"}"));
         lease.renew();
         assertThat(contact.refusal()).contains("database-conflict", "a and b");
 
-        coordinator.behave(StubCoordinator::committing);
+        coordinator.respondWith(StubCoordinator::committing);
         lease.renew();
         assertThat(contact.refusal()).isNull();
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 
     @Test
     void probeRegistersUnlessThatWasJustDone() {
-        lease.look();
-        pass(Lease.JUST_NOW);
-        lease.look();
-        assertThat(asked()).hasSize(1);
+        lease.renewIfStale();
+        advance(Lease.MIN_RENEWAL_INTERVAL);
+        lease.renewIfStale();
+        assertThat(requests()).hasSize(1);
         coordinator.reset();
 
-        pass(Duration.ofNanos(1));
-        lease.look();
-        lease.look();
+        advance(Duration.ofNanos(1));
+        lease.renewIfStale();
+        lease.renewIfStale();
 
-        assertThat(asked()).containsExactly("PUT " + PATH);
+        assertThat(requests()).containsExactly("PUT " + PATH);
     }
 
     @Test
     void probePreservesTheInterruptFlag() {
-        pass(Duration.ofHours(1));
+        advance(Duration.ofHours(1));
         Thread.currentThread().interrupt();
 
-        lease.look();
+        lease.renewIfStale();
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(asked()).isEmpty();
+        assertThat(requests()).isEmpty();
     }
 
     @Test
     void unregisteredInstanceDoesNotDeregister() {
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
-        lease.end();
+        lease.close();
 
-        assertThat(asked()).containsExactly("PUT " + PATH);
+        assertThat(requests()).containsExactly("PUT " + PATH);
     }
 
     @Test
     void rejectionIsWarnedAboutOnceUntilARegistrationSucceeds() {
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         lease.renew();
         assertThat(count("Could not register with the coordinators")).isOne();
 
-        coordinator.behave(StubCoordinator::committing);
+        coordinator.respondWith(StubCoordinator::committing);
         lease.renew();
         assertThat(count("Registered with the coordinators")).isOne();
 
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         assertThat(count("Could not register with the coordinators")).isEqualTo(2);
-        lease.end();
-        assertThat(asked()).doesNotContain("DELETE " + PATH);
+        lease.close();
+        assertThat(requests()).doesNotContain("DELETE " + PATH);
     }
 
     @Test
     void noBranchBeginsWhileUnregisteredOrCoordinatorsAreClosed() {
-        coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
+        coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         assertThat(contact.refusal()).startsWith("no coordinator has accepted this instance's registration");
 
-        coordinator.behave(request -> new Answer(200, "{\"closedFor\":\"PT4M\"}"));
+        coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"PT4M\"}"));
         lease.renew();
         assertThat(contact.refusal()).startsWith("the coordinators were restored from a backup");
 
-        coordinator.behave(StubCoordinator::committing);
+        coordinator.respondWith(StubCoordinator::committing);
         lease.renew();
         assertThat(contact.refusal()).isNull();
     }
@@ -223,18 +223,18 @@ class LeaseTest {
         // moment.
         Lease slow = leaseOf(IntStream.rangeClosed(1, 8).mapToObj(i -> "i-" + i).toList());
         CountDownLatch silence = new CountDownLatch(1);
-        CountDownLatch asked = new CountDownLatch(1);
-        coordinator.behave(request -> {
-            asked.countDown();
+        CountDownLatch requests = new CountDownLatch(1);
+        coordinator.respondWith(request -> {
+            requests.countDown();
             waitFor(silence);
             return StubCoordinator.committing(request);
         });
         CompletableFuture<Void> renewal = CompletableFuture.runAsync(slow::renew);
-        waitFor(asked);
+        waitFor(requests);
 
-        slow.look();
+        slow.renewIfStale();
 
-        assertThat(asked()).noneMatch(request -> request.endsWith("/i-8"));
+        assertThat(requests()).noneMatch(request -> request.endsWith("/i-8"));
         silence.countDown();
         renewal.join();
     }
@@ -250,11 +250,11 @@ class LeaseTest {
     @Test
     void probeDoesNotRegisterAfterDeregistration() {
         lease.renew();
-        lease.end();
-        pass(Lease.JUST_NOW.multipliedBy(2));
+        lease.close();
+        advance(Lease.MIN_RENEWAL_INTERVAL.multipliedBy(2));
 
-        lease.look();
+        lease.renewIfStale();
 
-        assertThat(asked()).containsExactly("PUT " + PATH, "DELETE " + PATH);
+        assertThat(requests()).containsExactly("PUT " + PATH, "DELETE " + PATH);
     }
 }

@@ -31,16 +31,16 @@ class MetricsPageTest {
         List<String> observations = Stream.of(CoordinatorObservation.values())
                 .map(MetricsPageTest::row)
                 .toList();
-        String made = GeneratedTable.replaceIn(
+        String created = GeneratedTable.replaceIn(
                 GeneratedTable.replaceIn(page, "## Services with the starter", meters),
                 "## Observations",
                 observations);
         if (System.getProperty("metrics.write") != null) {
-            Files.writeString(PAGE, made);
+            Files.writeString(PAGE, created);
         } else {
             assertThat(page)
                     .as("run this test with -Dmetrics.write and check the difference in")
-                    .isEqualTo(made);
+                    .isEqualTo(created);
         }
     }
 

@@ -27,18 +27,18 @@ import org.springframework.context.support.StaticApplicationContext;
 class ParticipationReportTest {
 
     private static final Participation JOINS =
-            new Participation("RestClient", "hotels", Participation.Status.TAKES_PART, "it may");
+            new Participation("RestClient", "hotels", Participation.Status.PARTICIPATING, "it may");
 
-    private final Logger told = (Logger) LoggerFactory.getLogger(ParticipationReport.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ParticipationReport.class);
 
     @BeforeEach
-    void tell() {
-        told.setLevel(Level.INFO);
+    void enableLogging() {
+        logger.setLevel(Level.INFO);
     }
 
     @AfterEach
-    void tellNoMore() {
-        told.setLevel(null);
+    void resetLogging() {
+        logger.setLevel(null);
     }
 
     private static void report(Participation.Source... sources) {

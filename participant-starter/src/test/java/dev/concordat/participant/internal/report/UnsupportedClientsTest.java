@@ -21,8 +21,8 @@ class UnsupportedClientsTest {
         assertThat(new UnsupportedClients(beans).all()).singleElement().satisfies(one -> {
             assertThat(one.kind()).isEqualTo("ConnectionFactory");
             assertThat(one.name()).isEqualTo("ledger");
-            assertThat(one.status().words()).isEqualTo("does not participate");
-            assertThat(one.because()).contains("use JDBC or JPA");
+            assertThat(one.status().label()).isEqualTo("does not participate");
+            assertThat(one.reason()).contains("use JDBC or JPA");
         });
     }
 

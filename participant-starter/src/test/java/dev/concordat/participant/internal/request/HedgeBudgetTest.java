@@ -13,7 +13,7 @@ class HedgeBudgetTest {
 
     private int spendAll() {
         int spent = 0;
-        while (spent <= 10 * BURST && budget.spend()) {
+        while (spent <= 10 * BURST && budget.tryAcquire()) {
             spent++;
         }
         return spent;
@@ -28,20 +28,20 @@ class HedgeBudgetTest {
     void tenResponsesEarnOneHedge() {
         spendAll();
         for (int i = 1; i < COST; i++) {
-            budget.earn();
-            assertThat(budget.spend()).as("after %s answers", i).isFalse();
+            budget.credit();
+            assertThat(budget.tryAcquire()).as("after %s answers", i).isFalse();
         }
-        budget.earn();
+        budget.credit();
 
         assertThat(spendAll()).isOne();
     }
 
     @Test
     void budgetIsCappedAtTheBurst() {
-        budget.earn();
+        budget.credit();
         spendAll();
         for (int i = 0; i < 2 * BURST * COST; i++) {
-            budget.earn();
+            budget.credit();
         }
 
         assertThat(spendAll()).isEqualTo(BURST);

@@ -19,8 +19,8 @@ class RequestPlanStepsTest {
     private static final Duration HEDGE = Duration.ofMillis(500);
     private static final long BEGIN = Long.MAX_VALUE - 99;
     private static final long END = BEGIN + BUDGET.toNanos();
-    private static final RequestResult DONE = new RequestResult.Answered(200, "{}");
-    private static final RequestResult INVALID = new RequestResult.Answered(400, "{}");
+    private static final RequestResult DONE = new RequestResult.Responded(200, "{}");
+    private static final RequestResult INVALID = new RequestResult.Responded(400, "{}");
     private static final RequestResult REFUSED = new RequestResult.NotDelivered("503");
     private static final RequestResult LOST = new RequestResult.Lost("reset");
 
@@ -42,8 +42,8 @@ class RequestPlanStepsTest {
                 deadline);
     }
 
-    private static Step ask(int node, Duration timeout) {
-        return new Step.Ask(node, timeout);
+    private static Step send(int node, Duration timeout) {
+        return new Step.Send(node, timeout);
     }
 
     private static Step await(Duration time) {
@@ -58,20 +58,20 @@ class RequestPlanStepsTest {
     void callsTheFirstNodeAndHedgesWhenItIsSilent() {
         RequestPlan plan = plan(3, 2);
 
-        assertThat(plan.begin(BEGIN)).isEqualTo(ask(2, ATTEMPT));
-        assertThat(plan.asked(BEGIN)).isEqualTo(await(HEDGE));
-        assertThat(plan.silence(BEGIN)).isEqualTo(ask(0, ATTEMPT));
-        assertThat(plan.asked(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
-        assertThat(plan.silence(BEGIN)).isEqualTo(new Step.End(new RequestResult.Lost("no response in time")));
+        assertThat(plan.begin(BEGIN)).isEqualTo(send(2, ATTEMPT));
+        assertThat(plan.onSent(BEGIN)).isEqualTo(await(HEDGE));
+        assertThat(plan.onTimeout(BEGIN)).isEqualTo(send(0, ATTEMPT));
+        assertThat(plan.onSent(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
+        assertThat(plan.onTimeout(BEGIN)).isEqualTo(new Step.Done(new RequestResult.Lost("no response in time")));
     }
 
     @Test
     void responseEndsTheRequestAndMakesItsNodePreferred() {
         RequestPlan plan = plan(3, 2);
         plan.begin(BEGIN);
-        plan.silence(BEGIN);
+        plan.onTimeout(BEGIN);
 
-        assertThat(plan.ended(0, DONE, BEGIN)).isEqualTo(new Step.End(DONE));
+        assertThat(plan.onResult(0, DONE, BEGIN)).isEqualTo(new Step.Done(DONE));
         assertThat(preferred).containsExactly("2>0");
     }
 
@@ -80,39 +80,39 @@ class RequestPlanStepsTest {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
 
-        assertThat(plan.silence(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
+        assertThat(plan.onTimeout(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
     }
 
     @Test
     void waitsWithoutHedgingWhenTheBudgetIsEmpty() {
-        while (hedges.spend()) {
+        while (hedges.tryAcquire()) {
             assertThat(hedges).isNotNull();
         }
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
 
-        assertThat(plan.silence(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
+        assertThat(plan.onTimeout(BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
     }
 
     @Test
     void onlyFirstAttemptResponsesEarnHedgeBudget() {
-        while (hedges.spend()) {
+        while (hedges.tryAcquire()) {
             assertThat(hedges).isNotNull();
         }
         for (int i = 0; i < 10; i++) {
             RequestPlan two = plan(2, 0);
             two.begin(BEGIN);
-            two.ended(0, REFUSED, BEGIN);
-            two.ended(1, DONE, BEGIN);
+            two.onResult(0, REFUSED, BEGIN);
+            two.onResult(1, DONE, BEGIN);
         }
-        assertThat(hedges.spend()).isFalse();
+        assertThat(hedges.tryAcquire()).isFalse();
         for (int i = 0; i < 10; i++) {
             RequestPlan one = plan(2, 0);
             one.begin(BEGIN);
-            one.ended(0, DONE, BEGIN);
+            one.onResult(0, DONE, BEGIN);
         }
 
-        assertThat(hedges.spend()).isTrue();
+        assertThat(hedges.tryAcquire()).isTrue();
     }
 
     @Test
@@ -120,9 +120,9 @@ class RequestPlanStepsTest {
         RequestPlan plan = plan(3, 2);
         plan.begin(BEGIN);
 
-        assertThat(plan.ended(2, REFUSED, BEGIN)).isEqualTo(ask(0, ATTEMPT));
+        assertThat(plan.onResult(2, REFUSED, BEGIN)).isEqualTo(send(0, ATTEMPT));
         assertThat(preferred).containsExactly("2>0");
-        assertThat(plan.asked(BEGIN))
+        assertThat(plan.onSent(BEGIN))
                 .as("the next has its own time to be silent")
                 .isEqualTo(await(HEDGE));
     }
@@ -132,10 +132,10 @@ class RequestPlanStepsTest {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
         for (long most : new long[] {20, 40, 80, 160, 320, 640, 1_000, 1_000}) {
-            Step step = plan.ended(0, REFUSED, BEGIN);
-            assertThat(step).isInstanceOfSatisfying(Step.Rest.class, rest -> assertThat(rest.millis())
+            Step step = plan.onResult(0, REFUSED, BEGIN);
+            assertThat(step).isInstanceOfSatisfying(Step.Backoff.class, backoff -> assertThat(backoff.millis())
                     .isBetween(most / 2, most));
-            assertThat(plan.rested(BEGIN)).isEqualTo(ask(0, ATTEMPT));
+            assertThat(plan.onBackoffElapsed(BEGIN)).isEqualTo(send(0, ATTEMPT));
         }
     }
 
@@ -143,109 +143,109 @@ class RequestPlanStepsTest {
     void roundEndsWhenEachNodeWasTriedOnce() {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
-        plan.ended(0, REFUSED, BEGIN);
-        plan.ended(1, REFUSED, BEGIN);
+        plan.onResult(0, REFUSED, BEGIN);
+        plan.onResult(1, REFUSED, BEGIN);
 
-        assertThat(plan.ended(2, REFUSED, BEGIN))
+        assertThat(plan.onResult(2, REFUSED, BEGIN))
                 .isInstanceOfSatisfying(
-                        Step.Rest.class, rest -> assertThat(rest.millis()).isBetween(10L, 20L));
+                        Step.Backoff.class, backoff -> assertThat(backoff.millis()).isBetween(10L, 20L));
     }
 
     @Test
     void clientsRejectedTogetherDoNotRetryTogether() {
-        assertThat(rests(busy(1))).anyMatch(rest -> rest < 1_100).anyMatch(rest -> rest > 1_900);
+        assertThat(backoffs(busy(1))).anyMatch(backoff -> backoff < 1_100).anyMatch(backoff -> backoff > 1_900);
     }
 
     @Test
     void jitterCoversTheWholeBackOffRange() {
-        assertThat(rests(REFUSED)).contains(10L, 20L).allSatisfy(rest -> assertThat(rest)
+        assertThat(backoffs(REFUSED)).contains(10L, 20L).allSatisfy(backoff -> assertThat(backoff)
                 .isBetween(10L, 20L));
     }
 
-    private List<Long> rests(RequestResult refusal) {
-        List<Long> rests = new ArrayList<>();
+    private List<Long> backoffs(RequestResult refusal) {
+        List<Long> backoffs = new ArrayList<>();
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 400; i++) {
             RequestPlan plan = new RequestPlan(
                     new RequestTimeouts(1, ATTEMPT, HEDGE), hedges, random, (from, to) -> preferred.add(""), 0, END);
             plan.begin(BEGIN);
-            rests.add(((Step.Rest) plan.ended(0, refusal, BEGIN)).millis());
+            backoffs.add(((Step.Backoff) plan.onResult(0, refusal, BEGIN)).millis());
         }
-        return rests;
+        return backoffs;
     }
 
     @Test
     void waitsWhileAnotherAttemptIsInFlight() {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
-        plan.silence(BEGIN);
+        plan.onTimeout(BEGIN);
 
-        assertThat(plan.ended(0, REFUSED, BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
-        assertThat(plan.ended(1, REFUSED, BEGIN)).isEqualTo(ask(2, ATTEMPT));
+        assertThat(plan.onResult(0, REFUSED, BEGIN)).isEqualTo(await(ATTEMPT.plusSeconds(1)));
+        assertThat(plan.onResult(1, REFUSED, BEGIN)).isEqualTo(send(2, ATTEMPT));
     }
 
     @Test
     void aRefusalOfOneNodeIsFinalOnlyIfNoOtherMayDecide() {
         RequestPlan alone = plan(3, 0);
         alone.begin(BEGIN);
-        assertThat(alone.ended(0, INVALID, BEGIN)).isEqualTo(new Step.End(INVALID));
+        assertThat(alone.onResult(0, INVALID, BEGIN)).isEqualTo(new Step.Done(INVALID));
 
-        RequestPlan beside = plan(3, 0);
-        beside.begin(BEGIN);
-        beside.silence(BEGIN);
-        assertThat(beside.ended(1, INVALID, BEGIN)).isInstanceOf(Step.Await.class);
-        assertThat(beside.ended(0, INVALID, BEGIN)).as("the last one running").isEqualTo(new Step.End(INVALID));
+        RequestPlan hedged = plan(3, 0);
+        hedged.begin(BEGIN);
+        hedged.onTimeout(BEGIN);
+        assertThat(hedged.onResult(1, INVALID, BEGIN)).isInstanceOf(Step.Await.class);
+        assertThat(hedged.onResult(0, INVALID, BEGIN)).as("the last one running").isEqualTo(new Step.Done(INVALID));
 
         RequestPlan after = plan(3, 0);
         after.begin(BEGIN);
-        after.ended(0, LOST, BEGIN);
-        assertThat(after.ended(1, INVALID, BEGIN)).isEqualTo(ask(2, ATTEMPT));
+        after.onResult(0, LOST, BEGIN);
+        assertThat(after.onResult(1, INVALID, BEGIN)).isEqualTo(send(2, ATTEMPT));
     }
 
     @Test
     void lastAttemptIsLimitedToTheRemainingTime() {
         RequestPlan plan = plan(2, 0);
-        assertThat(plan.begin(before(Duration.ofSeconds(2)))).isEqualTo(ask(0, Duration.ofSeconds(2)));
-        assertThat(plan(2, 0).begin(END)).isEqualTo(ask(0, Duration.ofMillis(1)));
-        assertThat(plan(2, 0).begin(END + 7)).isEqualTo(ask(0, Duration.ofMillis(1)));
+        assertThat(plan.begin(before(Duration.ofSeconds(2)))).isEqualTo(send(0, Duration.ofSeconds(2)));
+        assertThat(plan(2, 0).begin(END)).isEqualTo(send(0, Duration.ofMillis(1)));
+        assertThat(plan(2, 0).begin(END + 7)).isEqualTo(send(0, Duration.ofMillis(1)));
     }
 
     @Test
     void waitsAtMostOneSecondBeyondTheEnd() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
-        plan.silence(BEGIN);
+        plan.onTimeout(BEGIN);
 
-        assertThat(plan.asked(before(Duration.ofSeconds(2)))).isEqualTo(await(Duration.ofSeconds(3)));
-        assertThat(plan.asked(END + Duration.ofSeconds(1).toNanos())).isEqualTo(await(Duration.ZERO));
-        assertThat(plan.asked(END + Duration.ofSeconds(9).toNanos())).isEqualTo(await(Duration.ZERO));
+        assertThat(plan.onSent(before(Duration.ofSeconds(2)))).isEqualTo(await(Duration.ofSeconds(3)));
+        assertThat(plan.onSent(END + Duration.ofSeconds(1).toNanos())).isEqualTo(await(Duration.ZERO));
+        assertThat(plan.onSent(END + Duration.ofSeconds(9).toNanos())).isEqualTo(await(Duration.ZERO));
     }
 
     @Test
     void noAttemptBeginsWithLessThanAQuarterOfASecond() {
         RequestPlan enough = plan(2, 0);
         enough.begin(BEGIN);
-        assertThat(enough.ended(0, REFUSED, before(Duration.ofMillis(250)))).isEqualTo(ask(1, Duration.ofMillis(250)));
+        assertThat(enough.onResult(0, REFUSED, before(Duration.ofMillis(250)))).isEqualTo(send(1, Duration.ofMillis(250)));
 
         RequestPlan tooLittle = plan(2, 0);
         tooLittle.begin(BEGIN);
-        assertThat(tooLittle.ended(0, REFUSED, before(Duration.ofMillis(250)) + 1))
-                .isEqualTo(new Step.End(new RequestResult.NotDelivered("503")));
+        assertThat(tooLittle.onResult(0, REFUSED, before(Duration.ofMillis(250)) + 1))
+                .isEqualTo(new Step.Done(new RequestResult.NotDelivered("503")));
 
         RequestPlan silent = plan(2, 0);
         silent.begin(BEGIN);
-        assertThat(silent.silence(before(Duration.ofMillis(250)) + 1)).isInstanceOf(Step.Await.class);
+        assertThat(silent.onTimeout(before(Duration.ofMillis(250)) + 1)).isInstanceOf(Step.Await.class);
     }
 
     @Test
     void skipsTheBackOffWhenNoAttemptCouldFollow() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
-        assertThat(plan.ended(0, REFUSED, before(Duration.ofMillis(259)))).isInstanceOf(Step.End.class);
+        assertThat(plan.onResult(0, REFUSED, before(Duration.ofMillis(259)))).isInstanceOf(Step.Done.class);
 
         RequestPlan longer = plan(1, 0);
         longer.begin(BEGIN);
-        assertThat(longer.ended(0, REFUSED, before(Duration.ofMillis(270)))).isInstanceOf(Step.Rest.class);
+        assertThat(longer.onResult(0, REFUSED, before(Duration.ofMillis(270)))).isInstanceOf(Step.Backoff.class);
     }
 
     private static RequestResult busy(int seconds) {
@@ -257,14 +257,14 @@ class RequestPlanStepsTest {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
 
-        assertThat(plan.ended(0, busy(1), BEGIN))
+        assertThat(plan.onResult(0, busy(1), BEGIN))
                 .isInstanceOfSatisfying(
-                        Step.Rest.class, rest -> assertThat(rest.millis()).isBetween(1_010L, 2_020L));
-        plan.rested(BEGIN);
-        assertThat(plan.ended(0, REFUSED, BEGIN))
+                        Step.Backoff.class, backoff -> assertThat(backoff.millis()).isBetween(1_010L, 2_020L));
+        plan.onBackoffElapsed(BEGIN);
+        assertThat(plan.onResult(0, REFUSED, BEGIN))
                 .as("said once, it counts once")
                 .isInstanceOfSatisfying(
-                        Step.Rest.class, rest -> assertThat(rest.millis()).isBetween(20L, 40L));
+                        Step.Backoff.class, backoff -> assertThat(backoff.millis()).isBetween(20L, 40L));
     }
 
     /** Prepared branches hold locks meanwhile. */
@@ -273,14 +273,14 @@ class RequestPlanStepsTest {
     void backOffFollowsTheEarliestRetryAfterCappedAtOneSecond(int first, int second, int third, long least, long most) {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
-        assertThat(plan.ended(0, busy(first), BEGIN))
+        assertThat(plan.onResult(0, busy(first), BEGIN))
                 .as("another may have time")
-                .isEqualTo(ask(1, ATTEMPT));
-        plan.ended(1, busy(second), BEGIN);
+                .isEqualTo(send(1, ATTEMPT));
+        plan.onResult(1, busy(second), BEGIN);
 
-        assertThat(plan.ended(2, busy(third), BEGIN))
+        assertThat(plan.onResult(2, busy(third), BEGIN))
                 .isInstanceOfSatisfying(
-                        Step.Rest.class, rest -> assertThat(rest.millis()).isBetween(least, most));
+                        Step.Backoff.class, backoff -> assertThat(backoff.millis()).isBetween(least, most));
     }
 
     @Test
@@ -288,7 +288,7 @@ class RequestPlanStepsTest {
         RequestPlan plan = plan(1, 0, BEGIN + Duration.ofMillis(1_250).toNanos());
         plan.begin(BEGIN);
 
-        assertThat(plan.ended(0, busy(1), BEGIN)).isInstanceOfSatisfying(Step.End.class, end -> assertThat(end.reply())
+        assertThat(plan.onResult(0, busy(1), BEGIN)).isInstanceOfSatisfying(Step.Done.class, done -> assertThat(done.result())
                 .isInstanceOf(RequestResult.NotDelivered.class));
     }
 
@@ -296,21 +296,21 @@ class RequestPlanStepsTest {
     void retriesPastTheDeadlineOnlyIfADecisionIsPossible() {
         long deadline = BEGIN + Duration.ofSeconds(2).toNanos();
         RequestPlan refused = plan(2, 0, deadline);
-        assertThat(refused.begin(BEGIN)).as("its answer is waited for").isEqualTo(ask(0, ATTEMPT));
-        assertThat(refused.ended(0, REFUSED, deadline)).isInstanceOf(Step.End.class);
+        assertThat(refused.begin(BEGIN)).as("its answer is waited for").isEqualTo(send(0, ATTEMPT));
+        assertThat(refused.onResult(0, REFUSED, deadline)).isInstanceOf(Step.Done.class);
 
         RequestPlan lost = plan(2, 0, deadline);
         lost.begin(BEGIN);
-        assertThat(lost.ended(0, LOST, deadline)).as("it may have decided").isEqualTo(ask(1, ATTEMPT));
-        assertThat(lost.ended(1, REFUSED, deadline)).isInstanceOf(Step.Rest.class);
+        assertThat(lost.onResult(0, LOST, deadline)).as("it may have decided").isEqualTo(send(1, ATTEMPT));
+        assertThat(lost.onResult(1, REFUSED, deadline)).isInstanceOf(Step.Backoff.class);
     }
 
     @Test
     void oneLostAttemptLeavesTheOutcomeUnknown() {
         RequestPlan plan = plan(2, 0);
         plan.begin(BEGIN);
-        plan.ended(0, LOST, BEGIN);
+        plan.onResult(0, LOST, BEGIN);
 
-        assertThat(plan.ended(1, REFUSED, END)).isEqualTo(new Step.End(new RequestResult.Lost("503")));
+        assertThat(plan.onResult(1, REFUSED, END)).isEqualTo(new Step.Done(new RequestResult.Lost("503")));
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests requests against arbitrary node behavior, in simulated time. {@code ExchangeTest} covers individual cases. */
+/** Tests requests against arbitrary node behavior, in simulated time. {@code RequestRunnerTest} covers individual cases. */
 class RequestPlanTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(15);
@@ -33,22 +33,22 @@ class RequestPlanTest {
     void refusingNodesAreRetriedUntilTheTimeout() {
         RequestPlan plan = plan(3, new SplittableRandom(1), 0);
         long now = 0;
-        int asked = 0;
+        int requests = 0;
         Step step = plan.begin(now);
-        while (!(step instanceof Step.End)) {
-            if (step instanceof Step.Ask ask) {
-                assertThat(ask.node()).isEqualTo(asked++ % 3);
-                plan.asked(now);
-                step = plan.ended(ask.node(), new RequestResult.NotDelivered("503"), now);
-            } else if (step instanceof Step.Rest rest) {
-                assertThat(asked % 3).as("rests after a round only").isZero();
-                now += Duration.ofMillis(rest.millis()).toNanos();
-                step = plan.rested(now);
+        while (!(step instanceof Step.Done)) {
+            if (step instanceof Step.Send send) {
+                assertThat(send.node()).isEqualTo(requests++ % 3);
+                plan.onSent(now);
+                step = plan.onResult(send.node(), new RequestResult.NotDelivered("503"), now);
+            } else if (step instanceof Step.Backoff backoff) {
+                assertThat(requests % 3).as("rests after a round only").isZero();
+                now += Duration.ofMillis(backoff.millis()).toNanos();
+                step = plan.onBackoffElapsed(now);
             }
         }
 
-        assertThat(((Step.End) step).reply()).isInstanceOf(RequestResult.NotDelivered.class);
-        assertThat(asked).isBetween(3 * 15, 3 * 50);
+        assertThat(((Step.Done) step).result()).isInstanceOf(RequestResult.NotDelivered.class);
+        assertThat(requests).isBetween(3 * 15, 3 * 50);
     }
 
     private static RequestPlan plan(int nodes, SplittableRandom random, int first) {
@@ -56,9 +56,9 @@ class RequestPlanTest {
     }
 
     private static RequestPlan plan(int nodes, SplittableRandom random, int first, long deadline) {
-        RequestTimeouts patience = new RequestTimeouts(nodes, REQUEST_TIMEOUT, Duration.ofMillis(500));
+        RequestTimeouts timeout = new RequestTimeouts(nodes, REQUEST_TIMEOUT, Duration.ofMillis(500));
         return new RequestPlan(
-                patience, new HedgeBudget(), random, (from, to) -> {}, first, BUDGET.toNanos(), deadline);
+                timeout, new HedgeBudget(), random, (from, to) -> {}, first, BUDGET.toNanos(), deadline);
     }
 
     /** One request to nodes that respond, refuse, drop the connection, reject or stay silent. */
@@ -70,7 +70,7 @@ class RequestPlanTest {
         private final Deque<Attempt> running = new ArrayDeque<>();
         private final List<RequestResult> ended = new ArrayList<>();
         private long now;
-        private int asked;
+        private int requests;
 
         private record Attempt(int node, long until, RequestResult reply) {}
 
@@ -83,44 +83,44 @@ class RequestPlanTest {
 
         void check() {
             Step step = plan.begin(now);
-            while (!(step instanceof Step.End)) {
-                step = carryOut(step);
+            while (!(step instanceof Step.Done)) {
+                step = execute(step);
             }
-            RequestResult reply = ((Step.End) step).reply();
+            RequestResult reply = ((Step.Done) step).result();
             String run = "seed " + seed;
             assertThat(now).as(run).isLessThanOrEqualTo(BUDGET.toNanos() + LONGEST_OVERRUN);
             if (reply instanceof RequestResult.NotDelivered) {
-                assertThat(ended).as(run).hasSize(asked).noneMatch(RequestResult.Lost.class::isInstance);
+                assertThat(ended).as(run).hasSize(requests).noneMatch(RequestResult.Lost.class::isInstance);
             }
-            if (reply instanceof RequestResult.Answered answer && !answer.settles()) {
-                assertThat(ended).as(run).hasSize(asked).noneMatch(RequestResult.Lost.class::isInstance);
+            if (reply instanceof RequestResult.Responded response && !response.isConclusive()) {
+                assertThat(ended).as(run).hasSize(requests).noneMatch(RequestResult.Lost.class::isInstance);
             }
         }
 
-        private Step carryOut(Step step) {
-            if (step instanceof Step.Ask ask) {
-                if (ended.size() == asked && ended.stream().noneMatch(RequestResult.Lost.class::isInstance)) {
-                    assertThat(asked == 0 || now < deadline)
+        private Step execute(Step step) {
+            if (step instanceof Step.Send send) {
+                if (ended.size() == requests && ended.stream().noneMatch(RequestResult.Lost.class::isInstance)) {
+                    assertThat(requests == 0 || now < deadline)
                             .as("seed %s asks in vain", seed)
                             .isTrue();
                 }
-                asked++;
-                long takes = random.nextLong(ask.timeout().toNanos() + 1);
+                requests++;
+                long takes = random.nextLong(send.timeout().toNanos() + 1);
                 RequestResult reply = reply();
-                long over = now + ask.timeout().toNanos();
+                long finished = now + send.timeout().toNanos();
                 running.add(
                         switch (random.nextInt(8)) {
-                            case 0, 1 -> new Attempt(ask.node(), over, new RequestResult.Lost("timeout"));
-                            case 2 -> new Attempt(ask.node(), Long.MAX_VALUE, new RequestResult.Lost("never ends"));
-                            default -> new Attempt(ask.node(), now + takes, reply);
+                            case 0, 1 -> new Attempt(send.node(), finished, new RequestResult.Lost("timeout"));
+                            case 2 -> new Attempt(send.node(), Long.MAX_VALUE, new RequestResult.Lost("never ends"));
+                            default -> new Attempt(send.node(), now + takes, reply);
                         });
                 assertThat(running).hasSizeLessThanOrEqualTo(2);
-                return plan.asked(now);
+                return plan.onSent(now);
             }
-            if (step instanceof Step.Rest rest) {
+            if (step instanceof Step.Backoff backoff) {
                 assertThat(running).isEmpty();
-                now += Duration.ofMillis(rest.millis()).toNanos();
-                return plan.rested(now);
+                now += Duration.ofMillis(backoff.millis()).toNanos();
+                return plan.onBackoffElapsed(now);
             }
             long until = now + ((Step.Await) step).nanos();
             Attempt next = running.stream()
@@ -128,18 +128,18 @@ class RequestPlanTest {
                     .orElseThrow();
             if (next.until() > until) {
                 now = until;
-                return plan.silence(now);
+                return plan.onTimeout(now);
             }
             running.remove(next);
             ended.add(next.reply());
             now = next.until();
-            return plan.ended(next.node(), next.reply(), now);
+            return plan.onResult(next.node(), next.reply(), now);
         }
 
         private RequestResult reply() {
             return switch (random.nextInt(6)) {
-                case 0 -> new RequestResult.Answered(200, "{}");
-                case 1 -> new RequestResult.Answered(400, "{}");
+                case 0 -> new RequestResult.Responded(200, "{}");
+                case 1 -> new RequestResult.Responded(400, "{}");
                 case 2 -> new RequestResult.Lost("reset");
                 case 3 -> new RequestResult.NotDelivered("503", Duration.ofSeconds(random.nextInt(5)));
                 default -> new RequestResult.NotDelivered("503");

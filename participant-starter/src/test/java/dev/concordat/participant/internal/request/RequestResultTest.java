@@ -21,8 +21,8 @@ class RequestResultTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 201, 204, 299})
-    void successFromAnySenderCountsAsAnswered(int status) {
-        assertThat(of(status, "")).isEqualTo(new RequestResult.Answered(status, "body"));
+    void successFromAnySenderCountsAsAResponse(int status) {
+        assertThat(of(status, "")).isEqualTo(new RequestResult.Responded(status, "body"));
     }
 
     @ParameterizedTest
@@ -47,29 +47,29 @@ class RequestResultTest {
 
     @ParameterizedTest
     @CsvSource({"400,invalid-request", "404,transaction-unknown", "409,transaction-aborted", "410,outcome-forgotten"})
-    void coordinatorsRejectionCountsAsAnswered(int status, String problem) {
-        assertThat(of(status, PROBLEM + problem)).isEqualTo(new RequestResult.Answered(status, "body"));
+    void coordinatorsRejectionCountsAsAResponse(int status, String problem) {
+        assertThat(of(status, PROBLEM + problem)).isEqualTo(new RequestResult.Responded(status, "body"));
     }
 
     @Test
     void onlyAResponseAboutTheDecisionSettlesARequest() {
-        assertThat(new RequestResult.Answered(199, "").settles()).isFalse();
-        assertThat(new RequestResult.Answered(200, "").settles()).isTrue();
-        assertThat(new RequestResult.Answered(299, "").settles()).isTrue();
-        assertThat(new RequestResult.Answered(300, "").settles()).isFalse();
-        assertThat(new RequestResult.Answered(409, "").settles()).isTrue();
-        assertThat(new RequestResult.Answered(410, "").settles()).isFalse();
+        assertThat(new RequestResult.Responded(199, "").isConclusive()).isFalse();
+        assertThat(new RequestResult.Responded(200, "").isConclusive()).isTrue();
+        assertThat(new RequestResult.Responded(299, "").isConclusive()).isTrue();
+        assertThat(new RequestResult.Responded(300, "").isConclusive()).isFalse();
+        assertThat(new RequestResult.Responded(409, "").isConclusive()).isTrue();
+        assertThat(new RequestResult.Responded(410, "").isConclusive()).isFalse();
     }
 
     @Test
     void requestResultMapsToACommitReply() {
-        DecisionAnswer committed = new DecisionAnswer(200, "", "committed", "", "");
+        DecisionResponse committed = new DecisionResponse(200, "", "committed", "", "");
 
-        assertThat(CommitReply.of(new RequestResult.Answered(200, ""), answer -> committed))
+        assertThat(CommitReply.of(new RequestResult.Responded(200, ""), response -> committed))
                 .isEqualTo(new CommitReply.Committed(true));
-        assertThat(CommitReply.of(new RequestResult.NotDelivered("refused"), answer -> committed))
+        assertThat(CommitReply.of(new RequestResult.NotDelivered("refused"), response -> committed))
                 .isEqualTo(new CommitReply.NothingDecided("refused"));
-        assertThat(CommitReply.of(new RequestResult.Lost("silence"), answer -> committed))
+        assertThat(CommitReply.of(new RequestResult.Lost("silence"), response -> committed))
                 .isEqualTo(new CommitReply.Unknown("silence"));
     }
 

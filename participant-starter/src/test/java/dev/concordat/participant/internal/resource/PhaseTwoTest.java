@@ -26,7 +26,7 @@ class PhaseTwoTest {
     private static final BranchKey FINE = new BranchKey(T, new BranchId("3.dfine"));
 
     private final CountDownLatch release = new CountDownLatch(1);
-    private final CyclicBarrier bothAreThere = new CyclicBarrier(2);
+    private final CyclicBarrier barrier = new CyclicBarrier(2);
 
     /** A resource in which one database does not respond. */
     private final ResourceRouter resource = new StubResource() {
@@ -40,7 +40,7 @@ class PhaseTwoTest {
                 }
             } else if (lane(branch).equals("dboth")) {
                 try {
-                    bothAreThere.await(1, TimeUnit.MINUTES);
+                    barrier.await(1, TimeUnit.MINUTES);
                 } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
                     throw new IllegalStateException(e);
                 }
@@ -62,8 +62,8 @@ class PhaseTwoTest {
     @Test
     void unresponsiveDatabaseBlocksNoOrderOfAnother() {
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofMillis(300))) {
-            Map<BranchKey, OrderResult> first = phaseTwo.carryOut(Order.COMMIT, List.of(STUCK, ALSO_STUCK));
-            Map<BranchKey, OrderResult> second = phaseTwo.carryOut(Order.COMMIT, List.of(FINE));
+            Map<BranchKey, OrderResult> first = phaseTwo.execute(Order.COMMIT, List.of(STUCK, ALSO_STUCK));
+            Map<BranchKey, OrderResult> second = phaseTwo.execute(Order.COMMIT, List.of(FINE));
 
             assertThat(first.values()).extracting(OrderResult::result).containsOnly(CommitResult.RETRY);
             assertThat(second.values()).extracting(OrderResult::result).containsExactly(CommitResult.DONE);
@@ -78,7 +78,7 @@ class PhaseTwoTest {
         List<BranchKey> both =
                 List.of(new BranchKey(T, new BranchId("4.dboth")), new BranchKey(T, new BranchId("5.dboth")));
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 2, Duration.ofMinutes(1))) {
-            assertThat(phaseTwo.carryOut(Order.COMMIT, both).values())
+            assertThat(phaseTwo.execute(Order.COMMIT, both).values())
                     .extracting(OrderResult::result)
                     .containsExactly(CommitResult.DONE, CommitResult.DONE);
         }

@@ -79,7 +79,7 @@ class OwnAddressTest {
 
     @Test
     void usesLoopbackWithCoordinatorsOnThisMachine() {
-        assertThat(OwnAddress.hostTowards(List.of(URI.create("http://127.0.0.2:8700"))))
+        assertThat(OwnAddress.localHostFor(List.of(URI.create("http://127.0.0.2:8700"))))
                 .isEqualTo("127.0.0.1");
     }
 

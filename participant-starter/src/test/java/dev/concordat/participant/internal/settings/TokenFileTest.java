@@ -73,10 +73,10 @@ class TokenFileTest {
     @Test
     void callbacksAcceptTheOldAndNewTokenDuringRotation() throws IOException {
         String file = file("former\n\n successor \n").toString();
-        assertThat(Objects.requireNonNull(TokenFile.taken(null, file)).get()).containsExactly("former", "successor");
-        assertThat(Objects.requireNonNull(TokenFile.taken("plain", null)).get()).containsExactly("plain");
-        assertThat(TokenFile.taken(null, null)).isNull();
-        assertThatThrownBy(() -> TokenFile.taken("plain", file))
+        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens(null, file)).get()).containsExactly("former", "successor");
+        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens("plain", null)).get()).containsExactly("plain");
+        assertThat(TokenFile.acceptedTokens(null, null)).isNull();
+        assertThatThrownBy(() -> TokenFile.acceptedTokens("plain", file))
                 .hasMessageContaining("concordat.participant.token-file and concordat.participant.token are both set");
     }
 
@@ -84,7 +84,7 @@ class TokenFileTest {
     @ValueSource(strings = {"", "two words", "two\nlines", "t\u00f6ken"})
     void invalidTokenFailsStartupWithoutBeingShown(String content) throws IOException {
         String file = file(content).toString();
-        assertThatThrownBy(() -> TokenFile.shown(null, file))
+        assertThatThrownBy(() -> TokenFile.clientToken(null, file))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("concordat.coordinator.token-file")
                 .hasMessageNotContaining("two");
@@ -93,22 +93,22 @@ class TokenFileTest {
     @Test
     void aFileHoldsAtMost16TokensAnd16Kibibytes() throws IOException {
         String line = "t".repeat(1023) + "\n";
-        String most = file(line.repeat(TokenFile.MOST)).toString();
-        assertThat(Objects.requireNonNull(TokenFile.taken(null, most)).get()).hasSize(TokenFile.MOST);
+        String most = file(line.repeat(TokenFile.MAX_TOKENS)).toString();
+        assertThat(Objects.requireNonNull(TokenFile.acceptedTokens(null, most)).get()).hasSize(TokenFile.MAX_TOKENS);
 
-        file(line.repeat(TokenFile.MOST) + "\n");
-        assertThatThrownBy(() -> TokenFile.taken(null, most)).hasMessageContaining("larger than 16 KiB");
-        file("t\n".repeat(TokenFile.MOST + 1));
-        assertThatThrownBy(() -> TokenFile.taken(null, most)).hasMessageContaining("1 to 16 words");
+        file(line.repeat(TokenFile.MAX_TOKENS) + "\n");
+        assertThatThrownBy(() -> TokenFile.acceptedTokens(null, most)).hasMessageContaining("larger than 16 KiB");
+        file("t\n".repeat(TokenFile.MAX_TOKENS + 1));
+        assertThatThrownBy(() -> TokenFile.acceptedTokens(null, most)).hasMessageContaining("1 to 16 words");
     }
 
     @Test
     void tokenComesFromEitherThePropertyOrTheFile() throws IOException {
         String file = file("first").toString();
-        assertThat(TokenFile.shown(null, null)).isNull();
-        assertThat(Objects.requireNonNull(TokenFile.shown("plain", null)).get()).isEqualTo("plain");
-        assertThatThrownBy(() -> TokenFile.shown("plain", file)).hasMessageContaining("both set");
-        assertThatThrownBy(() -> TokenFile.shown(null, directory.resolve("none").toString()))
+        assertThat(TokenFile.clientToken(null, null)).isNull();
+        assertThat(Objects.requireNonNull(TokenFile.clientToken("plain", null)).get()).isEqualTo("plain");
+        assertThatThrownBy(() -> TokenFile.clientToken("plain", file)).hasMessageContaining("both set");
+        assertThatThrownBy(() -> TokenFile.clientToken(null, directory.resolve("none").toString()))
                 .hasMessageContaining("there is no such file");
     }
 }

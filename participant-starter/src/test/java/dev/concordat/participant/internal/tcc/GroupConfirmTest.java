@@ -37,7 +37,7 @@ class GroupConfirmTest {
         List<Thread> threads = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             int number = i;
-            group.tried(key(number), "debit");
+            group.recordTry(key(number), "debit");
             Thread thread = new Thread(() -> results.put(number, group.confirm(key(number))));
             threads.add(thread);
             thread.start();
@@ -62,8 +62,8 @@ class GroupConfirmTest {
                     return response.join();
                 },
                 Duration.ofMillis(10));
-        group.tried(key(1), "debit");
-        group.tried(key(2), "debit");
+        group.recordTry(key(1), "debit");
+        group.recordTry(key(2), "debit");
         CompletableFuture<Optional<String>> first = CompletableFuture.supplyAsync(() -> group.confirm(key(1)));
         await().until(() -> !batches.isEmpty());
 
@@ -82,7 +82,7 @@ class GroupConfirmTest {
                     throw new QueryTimeoutException("planned");
                 },
                 Duration.ZERO);
-        group.tried(key(1), "debit");
+        group.recordTry(key(1), "debit");
 
         assertThat(group.confirm(key(2))).isEmpty();
         assertThat(group.confirm(key(1))).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.CountingProxy;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -43,14 +43,14 @@ class PostgresTccStoreIT {
 
     @BeforeEach
     void openBacklog() {
-        store = new TccSchema(OWNER, true, () -> new Bench(database).withTables())
+        store = new TccSchema(OWNER, true, () -> new JdbcFixture(database).withTables())
                 .open(dataSource)
                 .orElseThrow();
         jdbc.execute("analyze concordat_tcc");
         jdbc.batchUpdate(
                 "insert into concordat_tcc " + TccStore.COLUMNS
                         + " values (?, ?, ?, 'main', 'debit', 'tried', '[]', 1)",
-                IntStream.range(0, BACKLOG).mapToObj(i -> store.with(key(i))).toList());
+                IntStream.range(0, BACKLOG).mapToObj(i -> store.keyParameters(key(i))).toList());
     }
 
     @AfterEach

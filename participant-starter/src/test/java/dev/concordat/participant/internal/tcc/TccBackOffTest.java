@@ -20,19 +20,19 @@ class TccBackOffTest {
     @Test
     void doublesThePauseUpToTenSeconds() {
         for (long millis : new long[] {200, 400, 800, 1_600, 3_200, 6_400, 10_000, 10_000}) {
-            backOff.failed(BRANCH, "down");
+            backOff.recordFailure(BRANCH, "down");
 
             nanos.addAndGet(Duration.ofMillis(millis).toNanos() - 1);
-            assertThat(backOff.pausedBy(BRANCH)).contains("down");
+            assertThat(backOff.pauseReason(BRANCH)).contains("down");
             nanos.incrementAndGet();
-            assertThat(backOff.pausedBy(BRANCH)).isEmpty();
+            assertThat(backOff.pauseReason(BRANCH)).isEmpty();
         }
     }
 
     @Test
     void reportsOnlyChangedErrorsAsNew() {
-        assertThat(backOff.failed(BRANCH, "down")).isTrue();
-        assertThat(backOff.failed(BRANCH, "down")).isFalse();
-        assertThat(backOff.failed(BRANCH, "declined")).isTrue();
+        assertThat(backOff.recordFailure(BRANCH, "down")).isTrue();
+        assertThat(backOff.recordFailure(BRANCH, "down")).isFalse();
+        assertThat(backOff.recordFailure(BRANCH, "declined")).isTrue();
     }
 }

@@ -72,6 +72,6 @@ class BranchScopeAccessorTest {
         other.join();
 
         assertThat(seen).hasValue(scope);
-        assertThat(scope.hasHandedOver()).isTrue();
+        assertThat(scope.wasPropagated()).isTrue();
     }
 }

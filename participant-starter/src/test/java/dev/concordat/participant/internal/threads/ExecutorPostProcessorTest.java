@@ -88,7 +88,7 @@ class ExecutorPostProcessorTest {
         assertThat(processor.postProcessAfterInitialization(executor, "other")).isSameAs(executor);
 
         assertThat(inScope(executor, BranchScope::current)).containsSame(scope);
-        assertThat(scope.hasHandedOver()).isTrue();
+        assertThat(scope.wasPropagated()).isTrue();
     }
 
     @ParameterizedTest
@@ -103,7 +103,7 @@ class ExecutorPostProcessorTest {
                 }))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(StrayThreadException.class);
-        assertThat(scope.hasHandedOver()).isFalse();
+        assertThat(scope.wasPropagated()).isFalse();
     }
 
     @ParameterizedTest
@@ -126,7 +126,7 @@ class ExecutorPostProcessorTest {
         assertThatThrownBy(() -> task.get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(StrayThreadException.class);
-        assertThat(scope.hasHandedOver()).isFalse();
+        assertThat(scope.wasPropagated()).isFalse();
     }
 
     @ParameterizedTest
@@ -140,11 +140,11 @@ class ExecutorPostProcessorTest {
     void excludedExecutorIsUnchanged(TaskExecutor executor) throws Exception {
         processor.postProcessAfterInitialization(executor, "mine");
 
-        assertThat(inScope(executor, BranchScope::strayedFrom))
+        assertThat(inScope(executor, BranchScope::strayThreadOrigin))
                 .as("its writes are not refused")
                 .isEmpty();
         assertThat(inScope(executor, BranchScope::current)).isEmpty();
-        assertThat(scope.hasHandedOver()).isFalse();
+        assertThat(scope.wasPropagated()).isFalse();
     }
 
     @Test

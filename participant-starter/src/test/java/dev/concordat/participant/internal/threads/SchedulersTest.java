@@ -35,7 +35,7 @@ class SchedulersTest {
         threads.shutdownNow();
     }
 
-    private void refusesToWrite(TaskScheduler scheduler) throws Exception {
+    private void assertRejectsWrites(TaskScheduler scheduler) throws Exception {
         new ExecutorPostProcessor(Set::of).postProcessAfterInitialization(scheduler, "scheduler");
         assertThat(strayed(scheduler)).as("its threads are there already").isEmpty();
         BranchScope.Binding binding = scope.bind();
@@ -48,7 +48,7 @@ class SchedulersTest {
 
     private static Optional<BranchScope> strayed(TaskScheduler scheduler) throws Exception {
         CompletableFuture<Optional<BranchScope>> seen = new CompletableFuture<>();
-        var unused = scheduler.schedule(() -> seen.complete(BranchScope.strayedFrom()), Instant.now());
+        var unused = scheduler.schedule(() -> seen.complete(BranchScope.strayThreadOrigin()), Instant.now());
         return seen.get(20, TimeUnit.SECONDS);
     }
 
@@ -57,7 +57,7 @@ class SchedulersTest {
         ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
         scheduler.initialize();
         try {
-            refusesToWrite(scheduler);
+            assertRejectsWrites(scheduler);
         } finally {
             scheduler.shutdown();
         }
@@ -65,6 +65,6 @@ class SchedulersTest {
 
     @Test
     void schedulerOnACustomExecutorRefusesWrites() throws Exception {
-        refusesToWrite(new ConcurrentTaskScheduler(threads));
+        assertRejectsWrites(new ConcurrentTaskScheduler(threads));
     }
 }

@@ -47,7 +47,7 @@ class BranchContextFilterTest {
 
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
     }
 
     private @Nullable String branches() {
@@ -66,10 +66,10 @@ class BranchContextFilterTest {
 
     @Test
     void handlerRunsInTheScopeAndTheResponseCarriesItsVotes() throws Exception {
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             assertThat(BranchScope.current().orElseThrow().transaction()).isEqualTo(ID);
             prepare();
-            answer.getWriter().write("done");
+            response.getWriter().write("done");
         });
 
         assertThat(BranchScope.current()).isEmpty();
@@ -80,7 +80,7 @@ class BranchContextFilterTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void longBranchListIsCompactOnlyIfTheCallerAcceptsIt(boolean accepted) throws Exception {
-        serve(accepted ? HEADER.withCompactBranches() : HEADER, (received, answer) -> {
+        serve(accepted ? HEADER.withCompactBranches() : HEADER, (received, response) -> {
             for (int i = 0; i < 64; i++) {
                 prepare();
             }
@@ -93,10 +93,10 @@ class BranchContextFilterTest {
 
     @Test
     void failedHandlerLeavesNoVoteOrPartialBody() throws Exception {
-        assertThatThrownBy(() -> serve(HEADER, (received, answer) -> {
+        assertThatThrownBy(() -> serve(HEADER, (received, response) -> {
                     prepare();
-                    answer.getWriter().write("half");
-                    answer.getWriter().flush();
+                    response.getWriter().write("half");
+                    response.getWriter().flush();
                     throw new IllegalStateException("failed");
                 }))
                 .hasMessage("failed");
@@ -109,10 +109,10 @@ class BranchContextFilterTest {
 
     @Test
     void sendErrorLeavesNoVoteOrPartialBody() throws Exception {
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             prepare();
-            answer.getWriter().write("half");
-            ((HttpServletResponse) answer).sendError(404);
+            response.getWriter().write("half");
+            ((HttpServletResponse) response).sendError(404);
         });
 
         assertThat(branches()).isEmpty();
@@ -122,10 +122,10 @@ class BranchContextFilterTest {
 
     @Test
     void sendErrorWithAMessageLeavesNoVoteOrPartialBody() throws Exception {
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             prepare();
-            answer.getWriter().write("half");
-            ((HttpServletResponse) answer).sendError(404, "no such room");
+            response.getWriter().write("half");
+            ((HttpServletResponse) response).sendError(404, "no such room");
         });
 
         assertThat(branches()).isEmpty();
@@ -135,10 +135,10 @@ class BranchContextFilterTest {
 
     @Test
     void aRedirectToAClientThatReportsItCarriesTheVotes() throws Exception {
-        serve(HEADER.withRedirectsReported(), (received, answer) -> {
+        serve(HEADER.withRedirectsReported(), (received, response) -> {
             prepare();
-            answer.getWriter().write("half");
-            ((HttpServletResponse) answer).sendRedirect("/other");
+            response.getWriter().write("half");
+            ((HttpServletResponse) response).sendRedirect("/other");
         });
 
         assertThat(response.getRedirectedUrl()).isEqualTo("/other");
@@ -148,9 +148,9 @@ class BranchContextFilterTest {
 
     @Test
     void aRedirectWithAStatusCarriesTheVotesToo() throws Exception {
-        serve(HEADER.withRedirectsReported(), (received, answer) -> {
+        serve(HEADER.withRedirectsReported(), (received, response) -> {
             prepare();
-            ((HttpServletResponse) answer).sendRedirect("/other", 303);
+            ((HttpServletResponse) response).sendRedirect("/other", 303);
         });
 
         assertThat(response.getStatus()).isEqualTo(303);
@@ -160,11 +160,11 @@ class BranchContextFilterTest {
 
     @Test
     void aRedirectThatWouldLoseTheVotesBecomesAConflict() throws Exception {
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             prepare();
-            answer.getWriter().write("half");
-            ((HttpServletResponse) answer).setHeader("X-Half", "yes");
-            ((HttpServletResponse) answer).sendRedirect("/other", false);
+            response.getWriter().write("half");
+            ((HttpServletResponse) response).setHeader("X-Half", "yes");
+            ((HttpServletResponse) response).sendRedirect("/other", false);
         });
 
         assertThat(response.getStatus()).isEqualTo(409);
@@ -203,9 +203,9 @@ class BranchContextFilterTest {
     @Test
     void asyncResponseIsNotSentWhenTheHandlerReturns() throws Exception {
         request.setAsyncSupported(true);
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             received.startAsync();
-            answer.getWriter().write("later");
+            response.getWriter().write("later");
         });
 
         assertThat(branches()).isNull();
@@ -217,9 +217,9 @@ class BranchContextFilterTest {
         request.setAsyncSupported(true);
         AtomicReference<HttpServletResponse> wrapped = new AtomicReference<>();
         AtomicReference<BranchScope> first = new AtomicReference<>();
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             received.startAsync();
-            wrapped.set((HttpServletResponse) answer);
+            wrapped.set((HttpServletResponse) response);
             first.set(BranchScope.current().orElseThrow());
             assertThat(WebAsyncUtils.getAsyncManager(received).isConcurrentHandlingStarted())
                     .isFalse();
@@ -227,10 +227,10 @@ class BranchContextFilterTest {
         request.setDispatcherType(DispatcherType.ASYNC);
         request.setAsyncStarted(false);
 
-        filter(true).doFilter(request, wrapped.get(), (received, answer) -> {
+        filter(true).doFilter(request, wrapped.get(), (received, response) -> {
             assertThat(BranchScope.current()).containsSame(first.get());
             prepare();
-            answer.getWriter().write("dispatched");
+            response.getWriter().write("dispatched");
         });
 
         assertThat(branches()).contains("vote=prepared");
@@ -241,9 +241,9 @@ class BranchContextFilterTest {
     void responseFromAThreadWithoutTheContextIsRefused() throws Exception {
         request.setAsyncSupported(true);
         AtomicReference<BranchesResponse> wrapped = new AtomicReference<>();
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             received.startAsync();
-            wrapped.set((BranchesResponse) answer);
+            wrapped.set((BranchesResponse) response);
         });
 
         wrapped.get().finish(false, null);
@@ -253,9 +253,9 @@ class BranchContextFilterTest {
 
     @Test
     void refusalForRolledBackWorkIncludesTheHandledException() throws Exception {
-        serve(HEADER, (received, answer) -> {
+        serve(HEADER, (received, response) -> {
             BranchScope scope = BranchScope.current().orElseThrow();
-            scope.branches().rolledBack(scope.branches().openLocal(), new LocalWork("Accounts.debit", false));
+            scope.branches().recordRollback(scope.branches().openLocal(), new LocalWork("Accounts.debit", false));
             received.setAttribute(
                     "org.springframework.web.servlet.DispatcherServlet.EXCEPTION",
                     new IllegalStateException("no money"));

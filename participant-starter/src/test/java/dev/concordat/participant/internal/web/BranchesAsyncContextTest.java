@@ -37,7 +37,7 @@ class BranchesAsyncContextTest {
             Duration.ofSeconds(20),
             System::nanoTime);
     private final MockHttpServletResponse response = new MockHttpServletResponse();
-    private final BranchesAnswer answer = new BranchesAnswer(scope, Withdrawal.NONE, true);
+    private final BranchesHeaderBuilder answer = new BranchesHeaderBuilder(scope, Withdrawal.NONE, true);
     private final BranchesResponse branches = new BranchesResponse(response, scope, answer, false);
     private final AsyncContext delegate = Mockito.mock();
     private final AsyncContext context = new BranchesAsyncContext(delegate, branches);
@@ -52,7 +52,7 @@ class BranchesAsyncContextTest {
 
     @Test
     void aCompletionSendsTheVotesAndTheBodyFirst() throws IOException {
-        registry.voted(registry.openLocal(), Vote.PREPARED);
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
         branches.getWriter().write("done");
         Mockito.doAnswer(call ->
                         assertThat(response.getHeader(BranchesHeader.NAME)).contains("prepared"))
@@ -68,7 +68,7 @@ class BranchesAsyncContextTest {
 
     @Test
     void startedWorkRunsInTheScopeAndRestoresItsThread() {
-        answer.goesOnElsewhere();
+        answer.markAsync();
 
         started(() -> seen.add(BranchScope.current())).run();
 
@@ -125,8 +125,8 @@ class BranchesAsyncContextTest {
 
     @Test
     void callableRunsEntirelyInTheScope() {
-        answer.goesOnElsewhere();
-        ScopedCallable callable = new ScopedCallable(scope, answer::workWasSeen);
+        answer.markAsync();
+        ScopedCallable callable = new ScopedCallable(scope, answer::markContextPropagated);
         ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());
         Callable<String> task = () -> "done";
         callable.postProcess(request, task, null);

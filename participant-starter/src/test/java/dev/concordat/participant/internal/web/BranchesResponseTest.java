@@ -40,9 +40,9 @@ class BranchesResponseTest {
             private static final long serialVersionUID = 1L;
 
             @Override
-            protected void service(HttpServletRequest received, HttpServletResponse answer)
+            protected void service(HttpServletRequest received, HttpServletResponse response)
                     throws ServletException, IOException {
-                handler.handle(received, answer);
+                handler.handle(received, response);
             }
         };
         List<Filter> filters = new ArrayList<>(List.of(outer));
@@ -52,9 +52,9 @@ class BranchesResponseTest {
 
     @Test
     void declaredLengthIsKeptWithoutABody() throws Exception {
-        serve((received, answer) -> {
-            answer.setStatus(304);
-            answer.setHeader("Content-Length", "1234");
+        serve((received, response) -> {
+            response.setStatus(304);
+            response.setHeader("Content-Length", "1234");
         });
 
         assertThat(response.getContentLength()).isEqualTo(1234);
@@ -63,9 +63,9 @@ class BranchesResponseTest {
 
     @Test
     void actualLengthIsUsedWithABody() throws Exception {
-        serve((received, answer) -> {
-            answer.setContentLength(1234);
-            answer.getWriter().write("four");
+        serve((received, response) -> {
+            response.setContentLength(1234);
+            response.getWriter().write("four");
         });
 
         assertThat(response.getContentLength()).isEqualTo(4);
@@ -74,9 +74,9 @@ class BranchesResponseTest {
 
     @Test
     void noRedirectIsSentBeforeUntrackedWorkIsChecked() throws Exception {
-        serve((received, answer) -> {
+        serve((received, response) -> {
             AsyncContext work = received.startAsync();
-            answer.sendRedirect("/elsewhere");
+            response.sendRedirect("/elsewhere");
             work.complete();
         });
 
@@ -89,7 +89,7 @@ class BranchesResponseTest {
     void redirectPassesThroughOuterFilters() throws Exception {
         request.addHeader("X-Forwarded-Host", "shop.example");
         request.addHeader("X-Forwarded-Proto", "https");
-        serve((received, answer) -> answer.sendRedirect("/elsewhere"), new ForwardedHeaderFilter());
+        serve((received, response) -> response.sendRedirect("/elsewhere"), new ForwardedHeaderFilter());
 
         assertThat(response.getRedirectedUrl()).isEqualTo("https://shop.example/elsewhere");
         assertThat(response.getHeader(BranchesHeader.NAME)).isEmpty();

@@ -39,7 +39,7 @@ class CallbacksTest {
                 }
 
                 @Override
-                public void disown(BranchKey branch) {
+                public void rollBackIfHeld(BranchKey branch) {
                     done.add("DISOWN " + branch.branch());
                 }
 
@@ -67,25 +67,25 @@ class CallbacksTest {
     }
 
     private ResponseEntity<byte[]> call(@Nullable String authorization, String body) {
-        return callbacks.call("commit", authorization, body.getBytes(StandardCharsets.UTF_8));
+        return callbacks.handle("commit", authorization, body.getBytes(StandardCharsets.UTF_8));
     }
 
     private ResponseEntity<byte[]> call(String body) {
         return call("Bearer secret", body);
     }
 
-    private static String text(ResponseEntity<byte[]> answer) {
-        byte[] body = answer.getBody();
+    private static String text(ResponseEntity<byte[]> response) {
+        byte[] body = response.getBody();
         return body == null ? "" : new String(body, StandardCharsets.UTF_8);
     }
 
     @Test
     void orderIsExecutedWithAResultPerBranch() {
-        ResponseEntity<byte[]> answer = call(order("main", 1, ""));
+        ResponseEntity<byte[]> response = call(order("main", 1, ""));
 
-        assertThat(answer.getStatusCode().value()).isEqualTo(200);
+        assertThat(response.getStatusCode().value()).isEqualTo(200);
         assertThat(done).containsExactly("COMMIT 1");
-        assertThat(text(answer))
+        assertThat(text(response))
                 .contains("\"transaction\":\"" + ID + "\"", "\"branch\":\"1\"", "\"retry\"", "\"busy\"");
     }
 
@@ -112,7 +112,7 @@ class CallbacksTest {
         assertThat(call(null, order("main", 1, "")).getStatusCode().value()).isEqualTo(401);
 
         assertThat(new Callbacks("main", null, phaseTwo)
-                        .call("commit", null, order("main", 1, "").getBytes(StandardCharsets.UTF_8))
+                        .handle("commit", null, order("main", 1, "").getBytes(StandardCharsets.UTF_8))
                         .getStatusCode()
                         .value())
                 .isEqualTo(200);

@@ -37,63 +37,63 @@ class RequestForwarderTest {
     private final MockHttpServletResponse response = new MockHttpServletResponse();
 
     /** The holder's handling of a connection. */
-    private interface Holding {
+    private interface SocketHandler {
         void on(Socket connection) throws IOException;
     }
 
-    private static Holders heldAt(@Nullable URI base) {
-        return new Holders() {
+    private static HolderLocator heldAt(@Nullable URI base) {
+        return new HolderLocator() {
             @Override
             public boolean mayHold() {
                 return false;
             }
 
             @Override
-            public boolean isHere(TransactionId transaction) {
+            public boolean isHeldLocally(TransactionId transaction) {
                 return false;
             }
 
             @Override
-            public Optional<Holder> elsewhere(TransactionId transaction) {
+            public Optional<Holder> findRemoteHolder(TransactionId transaction) {
                 return Optional.of(new Holder("i-7", base));
             }
         };
     }
 
-    private String passedOnTo(Holding holding) throws Exception {
+    private String forwardTo(SocketHandler socketHandler) throws Exception {
         try (ServerSocket holder = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<String> heard = CompletableFuture.supplyAsync(() -> {
+            CompletableFuture<String> received = CompletableFuture.supplyAsync(() -> {
                 try (Socket connection = holder.accept()) {
                     byte[] head = new byte[4_096];
                     int length = connection.getInputStream().read(head);
-                    holding.on(connection);
+                    socketHandler.on(connection);
                     return new String(head, 0, Math.max(0, length), StandardCharsets.ISO_8859_1);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
             });
-            assertThat(answers(URI.create("http://127.0.0.1:" + holder.getLocalPort())))
+            assertThat(forward(URI.create("http://127.0.0.1:" + holder.getLocalPort())))
                     .isTrue();
-            return heard.get(10, TimeUnit.SECONDS);
+            return received.get(10, TimeUnit.SECONDS);
         }
     }
 
-    private boolean answers(@Nullable URI base) throws IOException {
-        return new RequestForwarder("i-8", heldAt(base)).answers(request, response, HEADER);
+    private boolean forward(@Nullable URI base) throws IOException {
+        return new RequestForwarder("i-8", heldAt(base)).forwardOrReject(request, response, HEADER);
     }
 
-    private static void say(Socket connection, String answer) throws IOException {
-        connection.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+    private static void write(Socket connection, String response) throws IOException {
+        connection.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @Test
     void holdersResponseIsReturnedUnchanged() throws Exception {
-        String heard = passedOnTo(connection -> say(
+        String received = forwardTo(connection -> write(
                 connection,
                 "HTTP/1.1 201 Created\r\nContent-Length: 2\r\nX-Two: a\r\nX-Two: b\r\n"
                         + "Concordat-Branches: \"1\";participant=\"bank\";instance=\"i-7\"\r\n\r\nok"));
 
-        assertThat(heard).startsWith("POST /write/b HTTP/1.1").containsIgnoringCase("passed-on=\"i-8\"");
+        assertThat(received).startsWith("POST /write/b HTTP/1.1").containsIgnoringCase("passed-on=\"i-8\"");
         assertThat(response.getStatus()).isEqualTo(201);
         assertThat(response.getContentAsString()).isEqualTo("ok");
         assertThat(response.getHeaders("X-Two")).containsExactly("a", "b");
@@ -102,7 +102,7 @@ class RequestForwarderTest {
 
     @Test
     void lostResponseDoesNotClaimThatNothingWasDone() throws Exception {
-        passedOnTo(connection -> {});
+        forwardTo(connection -> {});
 
         assertThat(response.getStatus()).isEqualTo(502);
         assertThat(response.getHeader(BranchesHeader.NAME))
@@ -112,12 +112,12 @@ class RequestForwarderTest {
 
     @Test
     void unreachableHolderHasDoneNothing() throws IOException {
-        int nobody;
+        int closedPort;
         try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            nobody = closed.getLocalPort();
+            closedPort = closed.getLocalPort();
         }
 
-        assertThat(answers(URI.create("http://127.0.0.1:" + nobody))).isTrue();
+        assertThat(forward(URI.create("http://127.0.0.1:" + closedPort))).isTrue();
 
         assertThat(response.getStatus()).isEqualTo(409);
         assertThat(response.getHeader(BranchesHeader.NAME)).isEmpty();
@@ -127,7 +127,7 @@ class RequestForwarderTest {
     void requestThatCannotBeForwardedHasDoneNothing() throws IOException {
         request.setQueryString("broken=%");
 
-        assertThat(answers(URI.create(ClosedPort.URL))).isTrue();
+        assertThat(forward(URI.create(ClosedPort.URL))).isTrue();
 
         assertThat(response.getStatus()).isEqualTo(409);
         assertThat(response.getHeader(BranchesHeader.NAME)).isEmpty();
@@ -137,7 +137,7 @@ class RequestForwarderTest {
     void onReturnCallLooksUpNoHolder() throws IOException {
         TransactionHeader plain = HEADER.withPrepare(PrepareMode.ON_RETURN);
 
-        assertThat(new RequestForwarder("i-8", heldAt(null)).answers(request, response, plain))
+        assertThat(new RequestForwarder("i-8", heldAt(null)).forwardOrReject(request, response, plain))
                 .isFalse();
     }
 }

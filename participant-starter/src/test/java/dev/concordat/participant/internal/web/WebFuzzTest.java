@@ -133,9 +133,9 @@ class WebFuzzTest {
                     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
                 }
                 String call = List.of("prepare", "commit", "abort").get(random.nextInt(3));
-                ResponseEntity<byte[]> answer = controller.call(call, null, bytes);
-                int status = answer.getStatusCode().value();
-                byte[] text = bodyOf(answer);
+                ResponseEntity<byte[]> response = controller.handle(call, null, bytes);
+                int status = response.getStatusCode().value();
+                byte[] text = bodyOf(response);
                 if (status == 200) {
                     assertThat(MAPPER.readTree(text).path("results").size()).isEqualTo(ordered.size());
                     return true;
@@ -148,8 +148,8 @@ class WebFuzzTest {
         }
     }
 
-    private static byte[] bodyOf(ResponseEntity<byte[]> answer) {
-        byte @Nullable [] body = answer.getBody();
+    private static byte[] bodyOf(ResponseEntity<byte[]> response) {
+        byte @Nullable [] body = response.getBody();
         return body == null ? new byte[0] : body;
     }
 

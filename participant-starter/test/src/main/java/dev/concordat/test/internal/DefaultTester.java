@@ -23,7 +23,7 @@ final class DefaultTester implements ConcordatTester {
     private final InMemoryCoordinator coordinator;
     private final ApplicationContext context;
     private final List<TccCompletedEvent> completed = new CopyOnWriteArrayList<>();
-    private volatile int earlier;
+    private volatile int earlierTransactionCount;
 
     DefaultTester(InMemoryCoordinator coordinator, ApplicationContext context) {
         this.coordinator = coordinator;
@@ -78,7 +78,7 @@ final class DefaultTester implements ConcordatTester {
 
     @Override
     public List<TransactionView> transactions() {
-        return coordinator.transactions().views().stream().skip(earlier).toList();
+        return coordinator.transactions().views().stream().skip(earlierTransactionCount).toList();
     }
 
     @EventListener
@@ -104,7 +104,7 @@ final class DefaultTester implements ConcordatTester {
 
     @Override
     public List<PublishedMessage> publishedMessages() {
-        return context.getBeanProvider(Messages.class).stream()
+        return context.getBeanProvider(RecordedMessages.class).stream()
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
                         "Recording messages needs dev.concordat:concordat-outbox on the class path"))
@@ -120,7 +120,7 @@ final class DefaultTester implements ConcordatTester {
     void reset() {
         coordinator.faults().reset();
         completed.clear();
-        context.getBeanProvider(Messages.class).ifAvailable(Messages::reset);
-        earlier = coordinator.transactions().views().size();
+        context.getBeanProvider(RecordedMessages.class).ifAvailable(RecordedMessages::reset);
+        earlierTransactionCount = coordinator.transactions().views().size();
     }
 }

@@ -20,21 +20,21 @@ final class KitConfiguration {
     }
 
     @Bean
-    DefaultTester concordatTester(ContextCoordinator own, ApplicationContext context) {
+    DefaultTester concordatTester(ContextCoordinator contextCoordinator, ApplicationContext context) {
         if (context.getBeanNamesForType(GlobalTransactionTemplate.class, false, false).length == 0) {
             throw new IllegalStateException("@ConcordatTest needs the starter's auto-configuration, which slice tests"
                     + " do not load. Use it with @SpringBootTest, and add the Concordat starter for your Spring Boot.");
         }
-        return new DefaultTester(own.coordinator(), context);
+        return new DefaultTester(contextCoordinator.coordinator(), context);
     }
 
     @Bean
-    Leftovers concordatTestLeftovers(
-            ContextCoordinator own,
+    UnfinishedBranches concordatTestLeftovers(
+            ContextCoordinator contextCoordinator,
             DefaultTester tester,
             ObjectProvider<ResourceRouter> resources,
             ObjectProvider<LocalDatabases> databases) {
-        return new Leftovers(own.coordinator(), tester, resources, databases);
+        return new UnfinishedBranches(contextCoordinator.coordinator(), tester, resources, databases);
     }
 
     /** An initiator normally commits its own branches without waiting for an order, which would bypass a held phase two. */

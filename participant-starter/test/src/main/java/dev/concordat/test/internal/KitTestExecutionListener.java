@@ -23,7 +23,7 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
         try {
             test.getApplicationContext();
         } catch (IllegalStateException failure) {
-            throw Traps.explain(failure)
+            throw SetupDiagnostics.explain(failure)
                     .map(remedy -> new IllegalStateException(remedy, failure))
                     .orElse(failure);
         }
@@ -35,7 +35,7 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
         if (isActive(test)) {
             Throwable failure = test.getTestException();
             if (failure != null) {
-                Traps.explain(failure).map(IllegalStateException::new).ifPresent(failure::addSuppressed);
+                SetupDiagnostics.explain(failure).map(IllegalStateException::new).ifPresent(failure::addSuppressed);
             }
             verifyNothingLeft(test.getApplicationContext());
         }
@@ -54,9 +54,9 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
 
     private static void verifyNothingLeft(ApplicationContext context) {
         try {
-            context.getBean(Leftovers.class).verifyNone();
+            context.getBean(UnfinishedBranches.class).verifyNone();
         } finally {
-            context.getBeanProvider(Messages.class).ifAvailable(Messages::verifyNoneLeft);
+            context.getBeanProvider(RecordedMessages.class).ifAvailable(RecordedMessages::verifyNoneLeft);
         }
     }
 

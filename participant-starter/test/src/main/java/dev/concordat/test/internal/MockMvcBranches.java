@@ -32,7 +32,7 @@ record MockMvcBranches(ScriptedTransaction transaction, ApplicationContext conte
             actions = mvc.perform(MockMvcRequestBuilders.asyncDispatch(actions.andReturn()));
         }
         MockHttpServletResponse response = actions.andReturn().getResponse();
-        transaction.received(response.getStatus(), response::getHeader);
+        transaction.onResponse(response.getStatus(), response::getHeader);
         return actions;
     }
 

@@ -20,7 +20,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 
 /** Records what the outbox publishes, and stands in for the brokers if they are stubbed. Thread-safe. */
-final class OutboxRecorder implements RelayHook, Messages {
+final class OutboxRecorder implements RelayHook, RecordedMessages {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -63,7 +63,7 @@ final class OutboxRecorder implements RelayHook, Messages {
     public void publish(Channel channel, List<Message> messages, Receipts receipts) throws Exception {
         try {
             if (stubbed) {
-                messages.forEach(receipts::acknowledged);
+                messages.forEach(receipts::markAcknowledged);
             } else {
                 channel.publish(messages, receipts);
             }
@@ -93,10 +93,10 @@ final class OutboxRecorder implements RelayHook, Messages {
     @Override
     public void verifyNoneLeft() {
         List<PublishedMessage> unused = published();
-        List<String> left = stores().flatMap(store -> store.discard().stream()).toList();
-        if (!left.isEmpty()) {
-            throw new AssertionError("The test left " + left.size() + " unpublished messages, which have been deleted: "
-                    + left.subList(0, Math.min(left.size(), 5))
+        List<String> unpublished = stores().flatMap(store -> store.discard().stream()).toList();
+        if (!unpublished.isEmpty()) {
+            throw new AssertionError("The test left " + unpublished.size() + " unpublished messages, which have been deleted: "
+                    + unpublished.subList(0, Math.min(unpublished.size(), 5))
                     + ". Start the broker, or use @ConcordatTest(stubbedBrokers = true).");
         }
     }

@@ -64,7 +64,7 @@ final class ScriptedTransaction implements CallerTransaction {
         return (request, body, execution) -> {
             request.getHeaders().set(TransactionHeader.NAME, nextHeader());
             ClientHttpResponse response = execution.execute(request, body);
-            received(response.getStatusCode().value(), response.getHeaders()::getFirst);
+            onResponse(response.getStatusCode().value(), response.getHeaders()::getFirst);
             return response;
         };
     }
@@ -76,7 +76,7 @@ final class ScriptedTransaction implements CallerTransaction {
     }
 
     /** Records the votes of a response. A failed call has rolled its work back and leaves nothing. */
-    void received(int status, Function<String, @Nullable String> headers) {
+    void onResponse(int status, Function<String, @Nullable String> headers) {
         String abort = headers.apply(AbortHeader.NAME);
         if (abort != null) {
             rollbackOnly = AbortHeader.parse(abort);

@@ -42,9 +42,9 @@ import org.junit.jupiter.api.Test;
 public abstract class ParticipantResourceContract<R extends ParticipantResource> {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final int RACERS = 4;
+    private static final int CONCURRENT_COMMITS = 4;
 
     private final Enlister enlister = new ScopeEnlister(name -> true, transaction -> null, false);
     private final TransactionId transaction = newTransaction();
@@ -82,7 +82,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         R other = instance(enlister);
 
         // A resource may skip a scan, so the assertions use the listing that had the branch.
-        List<PreparedBranch> listed = untilFinal(other::inDoubt, all -> all.stream()
+        List<PreparedBranch> listed = retryUntil(other::inDoubt, all -> all.stream()
                 .anyMatch(found -> found.branch().equals(branch)));
 
         assertThat(listed)
@@ -101,7 +101,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         BranchKey branch = prepare(transaction, item, new OwningCluster("second", false, true));
         R other = instance(enlister);
 
-        untilFinal(() -> isInDoubt(other, branch), Boolean::booleanValue);
+        retryUntil(() -> isInDoubt(other, branch), Boolean::booleanValue);
 
         assertThat(commit(other, branch)).isEqualTo(CommitResult.DONE);
     }
@@ -123,10 +123,10 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     void concurrentCommitsTakeEffectOnce() throws Exception {
         BranchKey branch = prepare(transaction, item);
         List<Callable<CommitResult>> commits = Stream.generate(() -> instance(enlister))
-                .limit(RACERS)
+                .limit(CONCURRENT_COMMITS)
                 .<Callable<CommitResult>>map(resource -> () -> commit(resource, branch))
                 .toList();
-        ExecutorService threads = Executors.newFixedThreadPool(RACERS);
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_COMMITS);
         try {
             for (Future<CommitResult> result : threads.invokeAll(commits)) {
                 assertThat(result.get()).isEqualTo(CommitResult.DONE);
@@ -205,33 +205,33 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         return OwningCluster.STANDARD.key(transaction, sample.branch());
     }
 
-    private BranchKey prepare(TransactionId id, String what) {
-        return prepare(id, what, OwningCluster.STANDARD);
+    private BranchKey prepare(TransactionId id, String workItem) {
+        return prepare(id, workItem, OwningCluster.STANDARD);
     }
 
-    private BranchKey prepare(TransactionId id, String what, OwningCluster cluster) {
+    private BranchKey prepare(TransactionId id, String workItem, OwningCluster cluster) {
         R resource = instance(enlister);
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("contract"));
         BranchScope.Binding binding =
                 new BranchScope(id, branches, TIMEOUT, System::nanoTime, PrepareMode.ON_RETURN, cluster).bind();
         try {
-            work(resource, what);
+            work(resource, workItem);
         } finally {
             binding.close();
         }
-        assertThat(branches.prepared())
+        assertThat(branches.preparedBranches())
                 .as("the branches that the work prepared")
                 .hasSize(1);
-        return cluster.key(id, branches.prepared().get(0));
+        return cluster.key(id, branches.preparedBranches().get(0));
     }
 
     private static CommitResult commit(ParticipantResource resource, BranchKey branch) {
-        return untilFinal(() -> resource.commit(branch), outcome -> outcome.result() != CommitResult.RETRY)
+        return retryUntil(() -> resource.commit(branch), outcome -> outcome.result() != CommitResult.RETRY)
                 .result();
     }
 
     private static void rollBack(ParticipantResource resource, BranchKey branch) {
-        untilFinal(() -> resource.rollback(branch), outcome -> outcome.result() == AbortResult.DONE);
+        retryUntil(() -> resource.rollback(branch), outcome -> outcome.result() == AbortResult.DONE);
     }
 
     private static boolean isInDoubt(ParticipantResource resource, BranchKey branch) {
@@ -239,14 +239,14 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     }
 
     /** Repeats the call as a coordinator would. */
-    private static <T> T untilFinal(Supplier<T> call, Predicate<T> isFinal) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private static <T> T retryUntil(Supplier<T> call, Predicate<T> isFinal) {
+        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         T result = call.get();
-        while (!isFinal.test(result) && end - System.nanoTime() > 0) {
+        while (!isFinal.test(result) && deadline - System.nanoTime() > 0) {
             LockSupport.parkNanos(PAUSE.toNanos());
             result = call.get();
         }
-        assertThat(result).matches(isFinal, "the final result within " + PATIENCE);
+        assertThat(result).matches(isFinal, "the final result within " + RETRY_TIMEOUT);
         return result;
     }
 

@@ -112,10 +112,10 @@ public final class Etcd {
         if (credentials.isEmpty()) {
             return post(path, Map.of(), body);
         }
-        String known = token;
-        if (known != null) {
+        String cachedToken = token;
+        if (cachedToken != null) {
             try {
-                return post(path, headers(known), body);
+                return post(path, headers(cachedToken), body);
             } catch (RegistryHttp.RejectedException rejected) {
                 // Tokens expire and do not survive a restart, and the status that reports this differs by version.
                 token = null;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryHttp {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int MAX_SHOWN = 200;
+    private static final int MAX_BODY_EXCERPT = 200;
 
     private final List<URI> endpoints;
     private final @Nullable Supplier<SSLContext> tls;
@@ -34,7 +34,7 @@ public final class RegistryHttp {
 
         RejectedException(URI url, int status, String body) {
             super(url + " returned " + status + " "
-                    + body.substring(0, Math.min(MAX_SHOWN, body.length())).strip());
+                    + body.substring(0, Math.min(MAX_BODY_EXCERPT, body.length())).strip());
             this.status = status;
         }
 
@@ -79,8 +79,8 @@ public final class RegistryHttp {
             throws IOException, InterruptedException {
         IOException failure = null;
         int first = preferred;
-        for (int turn = 0; turn < endpoints.size(); turn++) {
-            int index = (first + turn) % endpoints.size();
+        for (int attempt = 0; attempt < endpoints.size(); attempt++) {
+            int index = (first + attempt) % endpoints.size();
             URI url = URI.create(endpoints.get(index) + path);
             HttpRequest.Builder request = HttpRequest.newBuilder(url)
                     .header("Content-Type", "application/json")

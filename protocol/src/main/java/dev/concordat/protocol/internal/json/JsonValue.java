@@ -44,25 +44,25 @@ public final class JsonValue implements Iterable<JsonValue> {
     }
 
     /** Returns the text of a string, number or boolean. */
-    public String asString(String otherwise) {
+    public String asString(String defaultValue) {
         return value instanceof String || value instanceof Number || value instanceof Boolean
                 ? value.toString()
-                : otherwise;
+                : defaultValue;
     }
 
     /** Returns an integer that fits into an {@code int}. */
-    public int asInt(int otherwise) {
-        return value instanceof Integer number ? number : otherwise;
+    public int asInt(int defaultValue) {
+        return value instanceof Integer number ? number : defaultValue;
     }
 
     /** Returns an integer that fits into a {@code long}. */
-    public long asLong(long otherwise) {
-        return value instanceof Integer || value instanceof Long ? ((Number) value).longValue() : otherwise;
+    public long asLong(long defaultValue) {
+        return value instanceof Integer || value instanceof Long ? ((Number) value).longValue() : defaultValue;
     }
 
     /** Returns a boolean. */
-    public boolean asBoolean(boolean otherwise) {
-        return value instanceof Boolean flag ? flag : otherwise;
+    public boolean asBoolean(boolean defaultValue) {
+        return value instanceof Boolean flag ? flag : defaultValue;
     }
 
     /** Returns the elements of an array. */

@@ -1,6 +1,6 @@
 package dev.concordat.protocol.internal.settings;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Locale;
@@ -25,23 +25,23 @@ record Setting(String name, String type, @Nullable String defaultValue) {
         if (name.endsWith("password")) {
             return value;
         }
-        return PATH.matcher(name).matches() ? TypedText.path(value) : TypedText.trim(value);
+        return PATH.matcher(name).matches() ? UserInput.path(value) : UserInput.trim(value);
     }
 
     /** The lower-case letters and digits of a key, which all its spellings have in common. */
-    static String letters(String key) {
-        StringBuilder letters = new StringBuilder(key.length());
+    static String normalize(String key) {
+        StringBuilder normalized = new StringBuilder(key.length());
         for (int i = 0; i < key.length(); i++) {
             char c = Character.toLowerCase(key.charAt(i));
             if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
-                letters.append(c);
+                normalized.append(c);
             }
         }
-        return letters.toString();
+        return normalized.toString();
     }
 
     /** The name as an environment variable. */
-    String variable() {
+    String environmentVariable() {
         return name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
@@ -68,10 +68,10 @@ record Setting(String name, String type, @Nullable String defaultValue) {
                 : Stream.of(fields).map(RecordComponent::getName).toList();
     }
 
-    /** Whether the {@linkplain #letters letters} after this map's name can be an entry, or a field of an entry. */
+    /** Whether the {@linkplain #normalize letters} after this map's name can be an entry, or a field of an entry. */
     boolean isEntry(String rest) {
         List<String> fields = entryFields();
-        return fields.isEmpty() || fields.stream().anyMatch(field -> rest.matches(".+" + letters(field) + "[0-9]*"));
+        return fields.isEmpty() || fields.stream().anyMatch(field -> rest.matches(".+" + normalize(field) + "[0-9]*"));
     }
 
     boolean isDuration() {
@@ -79,21 +79,21 @@ record Setting(String name, String type, @Nullable String defaultValue) {
     }
 
     int distanceTo(String key) {
-        return EditDistance.between(letters(name), letters(key));
+        return EditDistance.between(normalize(name), normalize(key));
     }
 
     /** Whether the key is this name with something appended, such as an index or a map key. */
     boolean isPrefixOf(String key) {
-        return letters(key).startsWith(letters(name));
+        return normalize(key).startsWith(normalize(name));
     }
 
     /** Whether the key is this name with words added ({@code participant.auth-token}) or its group left out. */
     boolean resembles(String key) {
-        String letters = letters(key);
+        String normalized = normalize(key);
         int at = 0;
         for (String word : name.replace('-', '.').split("\\.", -1)) {
-            at = at < 0 ? at : letters.indexOf(word, at);
+            at = at < 0 ? at : normalized.indexOf(word, at);
         }
-        return at >= 0 || letters.equals(SettingsCheck.PREFIX + letters(name.substring(name.lastIndexOf('.'))));
+        return at >= 0 || normalized.equals(SettingsCheck.PREFIX + normalize(name.substring(name.lastIndexOf('.'))));
     }
 }

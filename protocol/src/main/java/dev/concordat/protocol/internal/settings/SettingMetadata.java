@@ -46,10 +46,10 @@ final class SettingMetadata {
     }
 
     private static Setting setting(JsonValue property) {
-        JsonValue usual = property.path("defaultValue");
+        JsonValue defaultValue = property.path("defaultValue");
         return new Setting(
                 property.path("name").asString(""),
                 property.path("type").asString(""),
-                usual.isString() ? usual.asString("") : null);
+                defaultValue.isString() ? defaultValue.asString("") : null);
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.protocol.internal.settings;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -38,7 +38,7 @@ public final class SettingValues extends AbstractBindHandler {
         if (PREFIX.isAncestorOf(name) && property != null && property.getName().equals(name)) {
             String text = String.valueOf(
                     new PropertySourcesPlaceholdersResolver(environment).resolvePlaceholders(property.getValue()));
-            String trimmed = TypedText.trim(text);
+            String trimmed = UserInput.trim(text);
             if (!trimmed.equals(text) && !trimmed.isEmpty()) {
                 return trimmed;
             }

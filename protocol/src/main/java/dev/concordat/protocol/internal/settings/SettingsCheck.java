@@ -1,6 +1,6 @@
 package dev.concordat.protocol.internal.settings;
 
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +20,10 @@ public final class SettingsCheck {
     static final String PREFIX = "concordat";
 
     /** The most characters by which a typo differs from the intended name. */
-    private static final int TYPO = 2;
+    private static final int MAX_TYPO_DISTANCE = 2;
 
     /** Larger than the distance between any two names. */
-    private static final int UNRELATED = 1_000;
+    private static final int UNRELATED_PENALTY = 1_000;
 
     /** Allows for a byte order mark before the first key of a file, and for a block indented under {@code spring}. */
     private static final Pattern PREFIXED = Pattern.compile("(?i)\\W*(spring\\.)?" + PREFIX + "[._\\[].*");
@@ -74,7 +74,7 @@ public final class SettingsCheck {
 
     private static boolean isAmong(Set<String> references, String key) {
         return references.stream()
-                .anyMatch(reference -> Setting.letters(reference).equals(Setting.letters(key)));
+                .anyMatch(reference -> Setting.normalize(reference).equals(Setting.normalize(key)));
     }
 
     /** Only an environment variable is matched loosely: otherwise {@code a.b: ${A_B}} would count as its own use. */
@@ -87,12 +87,12 @@ public final class SettingsCheck {
         List<SettingFinding> findings = new ArrayList<>();
         List<SettingEntry> unbound = new ArrayList<>();
         for (SettingEntry entry :
-                sources.entries().stream().filter(this::isOurs).toList()) {
+                sources.entries().stream().filter(this::isConcordatKey).toList()) {
             settings.stream()
                     .filter(setting -> isBound(entry, setting))
                     .findFirst()
                     .ifPresentOrElse(
-                            setting -> bound(entry, setting).ifPresent(findings::add), () -> unbound.add(entry));
+                            setting -> checkBoundEntry(entry, setting).ifPresent(findings::add), () -> unbound.add(entry));
         }
         Set<String> referenced = unbound.isEmpty() ? Set.of() : sources.referenced();
         unbound.stream()
@@ -102,11 +102,11 @@ public final class SettingsCheck {
         return findings;
     }
 
-    private boolean isOurs(SettingEntry entry) {
+    private boolean isConcordatKey(SettingEntry entry) {
         String key = entry.key();
         return PREFIXED.matcher(key).matches()
                 || (key.regionMatches(true, 0, PREFIX, 0, 1)
-                        && settings.stream().anyMatch(setting -> setting.distanceTo(key) <= TYPO));
+                        && settings.stream().anyMatch(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE));
     }
 
     private static boolean isBound(SettingEntry entry, Setting setting) {
@@ -124,14 +124,14 @@ public final class SettingsCheck {
     }
 
     private static String suffix(SettingEntry entry, Setting setting) {
-        return Setting.letters(entry.key())
-                .substring(Setting.letters(setting.name()).length());
+        return Setting.normalize(entry.key())
+                .substring(Setting.normalize(setting.name()).length());
     }
 
-    private Optional<SettingFinding> bound(SettingEntry entry, Setting setting) {
+    private Optional<SettingFinding> checkBoundEntry(SettingEntry entry, Setting setting) {
         SettingEntry first = effective.putIfAbsent(setting, entry);
         if (first == null) {
-            return checkValue(setting, TypedText.trim(entry.value().get()));
+            return checkValue(setting, UserInput.trim(entry.value().get()));
         }
         boolean mixed = first.source().equals(entry.source())
                 && suffix(first, setting).isEmpty() != suffix(entry, setting).isEmpty();
@@ -153,25 +153,25 @@ public final class SettingsCheck {
                     false));
         }
         return setting.isDuration()
-                ? UnitlessDuration.check(setting, TypedText.trim(environment.resolvePlaceholders(value)))
+                ? UnitlessDuration.check(setting, UserInput.trim(environment.resolvePlaceholders(value)))
                 : Optional.empty();
     }
 
     /** A YAML block whose lines are all commented out. */
     private boolean isEmptyGroup(SettingEntry entry) {
-        String group = Setting.letters(entry.key());
+        String group = Setting.normalize(entry.key());
         return entry.value().get().isEmpty()
                 && settings.stream()
                         .map(setting ->
                                 setting.name().substring(0, setting.name().lastIndexOf('.')))
-                        .anyMatch(parent -> Setting.letters(parent).equals(group));
+                        .anyMatch(parent -> Setting.normalize(parent).equals(group));
     }
 
     private SettingFinding unknown(SettingEntry entry) {
         String key = entry.key();
         Setting nearest = nearest(key);
-        boolean respelt = nearest.distanceTo(key) == 0 && !effective.containsKey(nearest);
-        boolean fatal = (strict && (!entry.isShared() || respelt)) || missesCriticalProperty(entry);
+        boolean spellingVariant = nearest.distanceTo(key) == 0 && !effective.containsKey(nearest);
+        boolean fatal = (strict && (!entry.isShared() || spellingVariant)) || resemblesCriticalProperty(entry);
         return new SettingFinding(key, "there is no such property", suggestion(entry, nearest), fatal);
     }
 
@@ -181,7 +181,7 @@ public final class SettingsCheck {
                 .map(setting -> {
                     int distance = setting.distanceTo(key);
                     return Map.entry(
-                            setting, distance <= TYPO || setting.resembles(key) ? distance : distance + UNRELATED);
+                            setting, distance <= MAX_TYPO_DISTANCE || setting.resembles(key) ? distance : distance + UNRELATED_PENALTY);
                 })
                 .min(Map.Entry.comparingByValue())
                 .orElseThrow()
@@ -189,14 +189,14 @@ public final class SettingsCheck {
     }
 
     /** A vague match, or a key of another program, counts only while the property that it resembles is not set. */
-    private boolean missesCriticalProperty(SettingEntry entry) {
+    private boolean resemblesCriticalProperty(SettingEntry entry) {
         String key = entry.key();
         List<Setting> near = settings.stream()
                 .filter(setting -> critical.test(setting.name()))
-                .filter(setting -> setting.distanceTo(key) <= TYPO
+                .filter(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE
                         || (entry.isShared() ? setting.isPrefixOf(key) : setting.resembles(key)))
                 .toList();
-        boolean certain = !entry.isShared() && near.stream().anyMatch(setting -> setting.distanceTo(key) <= TYPO);
+        boolean certain = !entry.isShared() && near.stream().anyMatch(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE);
         return certain || (!near.isEmpty() && near.stream().noneMatch(this::isSetInSomeForm));
     }
 
@@ -210,18 +210,18 @@ public final class SettingsCheck {
     }
 
     private static String suggestion(SettingEntry entry, Setting nearest) {
-        String meant = "Did you mean " + nearest.name();
+        String hint = "Did you mean " + nearest.name();
         if (entry.environment()) {
-            meant += " (" + nearest.variable() + ")";
+            hint += " (" + nearest.environmentVariable() + ")";
         }
         if (!nearest.entryFields().isEmpty()) {
-            return meant + ", whose entries have the fields " + String.join(", ", nearest.entryFields());
+            return hint + ", whose entries have the fields " + String.join(", ", nearest.entryFields());
         }
         if (nearest.isPrefixOf(entry.key())
                 && depth(entry.key()) > depth(nearest.name())
                 && nearest.distanceTo(entry.key()) > 0) {
-            return meant + (nearest.isList() ? ", which takes a list of plain values" : ", which takes one value");
+            return hint + (nearest.isList() ? ", which takes a list of plain values" : ", which takes one value");
         }
-        return meant;
+        return hint;
     }
 }

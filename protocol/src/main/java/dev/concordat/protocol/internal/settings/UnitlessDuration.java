@@ -13,7 +13,7 @@ final class UnitlessDuration {
     private static final Pattern NUMBER = Pattern.compile("\\+?[0-9]{1,15}");
 
     /** A value this many times shorter than the default is far closer to the default when read as seconds. */
-    private static final int IMPLAUSIBLE = 250;
+    private static final int IMPLAUSIBLE_FACTOR = 250;
 
     private UnitlessDuration() {}
 
@@ -22,12 +22,12 @@ final class UnitlessDuration {
         if (number == 0) {
             return Optional.empty();
         }
-        String usual = setting.defaultValue();
+        String defaultValue = setting.defaultValue();
         // A multiple of 1,000 looks like whole seconds that were converted on purpose.
-        boolean fatal = usual != null
+        boolean fatal = defaultValue != null
                 && number % 1_000 != 0
-                && !NUMBER.matcher(usual).matches()
-                && number * IMPLAUSIBLE <= DurationText.parse(usual).toMillis();
+                && !NUMBER.matcher(defaultValue).matches()
+                && number * IMPLAUSIBLE_FACTOR <= DurationText.parse(defaultValue).toMillis();
         return Optional.of(new SettingFinding(
                 setting.name(),
                 number + " has no unit, so it means " + number + " milliseconds",

@@ -51,16 +51,16 @@ class AccountController {
 
     @PostMapping("/accounts/{id}/entries")
     @ResponseStatus(HttpStatus.NO_CONTENT)
-    void book(
+    void postEntry(
             @PathVariable String id,
             @RequestBody EntryRequest request,
             @RequestHeader(TransactionHeader.NAME) String header) {
-        accounts.book(branch(header), number(id), amount(request));
+        accounts.postEntry(branch(header), number(id), amount(request));
     }
 
     private static int number(String id) {
         if (!NUMBER.matcher(id).matches()) {
-            throw new ProblemException(Accounts.unknown(id));
+            throw new ProblemException(Accounts.unknownAccount(id));
         }
         return Integer.parseInt(id);
     }

@@ -30,9 +30,9 @@ class Accounts {
      * @throws ProblemException if the account does not exist or has insufficient funds
      */
     @Transactional
-    void book(TransactionHeader branch, int id, Money amount) {
+    void postEntry(TransactionHeader branch, int id, Money amount) {
         if (!accounts.add(id, amount.cents())) {
-            throw new ProblemException(accounts.existsById(id) ? insufficientFunds(id) : unknown(Integer.toString(id)));
+            throw new ProblemException(accounts.existsById(id) ? insufficientFunds(id) : unknownAccount(Integer.toString(id)));
         }
         var key = new LedgerEntry.Key(
                 branch.transaction().value(), branch.branch().value());
@@ -64,7 +64,7 @@ class Accounts {
     }
 
     private static Money balance(int id, Optional<Account> account) {
-        return account.map(Account::balance).orElseThrow(() -> new ProblemException(unknown(Integer.toString(id))));
+        return account.map(Account::balance).orElseThrow(() -> new ProblemException(unknownAccount(Integer.toString(id))));
     }
 
     /** Returns totals that are consistent across all banks that participate in the current global transaction. */
@@ -79,7 +79,7 @@ class Accounts {
         return Totals.of(accounts.findAll());
     }
 
-    static Problem unknown(String id) {
+    static Problem unknownAccount(String id) {
         return new Problem(
                 HttpStatus.NOT_FOUND,
                 "account-unknown",

@@ -3,7 +3,7 @@ package dev.concordat.sample.bank;
 import dev.concordat.sample.LockTimeouts;
 import dev.concordat.sample.PreparedBranches;
 import dev.concordat.sample.ProblemAdvice;
-import dev.concordat.sample.StartCache;
+import dev.concordat.sample.AotCacheWarning;
 import dev.concordat.sample.StrictJson;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Import;
 
 /** Starts one bank, which is named by {@code concordat.participant.name}. */
 @SpringBootApplication(proxyBeanMethods = false)
-@Import({LockTimeouts.class, PreparedBranches.class, ProblemAdvice.class, StartCache.class, StrictJson.class})
+@Import({LockTimeouts.class, PreparedBranches.class, ProblemAdvice.class, AotCacheWarning.class, StrictJson.class})
 class BankApplication {
 
     public static void main(String[] arguments) {

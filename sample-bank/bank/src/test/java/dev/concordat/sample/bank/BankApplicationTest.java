@@ -94,7 +94,7 @@ class BankApplicationTest {
         "1, 1e3, 400, invalid-request"
     })
     void rejectsEntriesThatCannotBePosted(int id, String amount, int status, String slug) {
-        var answer = client.post()
+        var response = client.post()
                 .uri("/accounts/" + id + "/entries")
                 .header(HEADER, "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\"")
                 .contentType(MediaType.APPLICATION_JSON)
@@ -102,20 +102,20 @@ class BankApplicationTest {
                 .retrieve()
                 .toEntity(ProblemDetail.class);
 
-        assertProblem(answer, status, slug);
+        assertProblem(response, status, slug);
     }
 
     @Test
     void entriesNeedAGlobalTransaction() {
-        var answer = client.post()
+        var response = client.post()
                 .uri("/accounts/1/entries")
                 .contentType(MediaType.APPLICATION_JSON)
                 .body("{\"amount\":\"1.00\"}")
                 .retrieve()
                 .toEntity(ProblemDetail.class);
 
-        assertProblem(answer, 400, "invalid-request");
-        assertThat(answer.getBody())
+        assertProblem(response, 400, "invalid-request");
+        assertThat(response.getBody())
                 .isNotNull()
                 .extracting(ProblemDetail::getDetail)
                 .asString()
@@ -132,7 +132,7 @@ class BankApplicationTest {
             []                                | must be a JSON object
             """)
     void badRequestNamesTheField(String body, String detail) {
-        var answer = client.post()
+        var response = client.post()
                 .uri("/accounts/1/entries")
                 .header(HEADER, "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\"")
                 .contentType(MediaType.APPLICATION_JSON)
@@ -140,18 +140,18 @@ class BankApplicationTest {
                 .retrieve()
                 .toEntity(ProblemDetail.class);
 
-        assertProblem(answer, 400, "invalid-request");
-        assertThat(answer.getBody())
+        assertProblem(response, 400, "invalid-request");
+        assertThat(response.getBody())
                 .isNotNull()
                 .extracting(ProblemDetail::getDetail)
                 .asString()
                 .contains(detail);
     }
 
-    private static void assertProblem(ResponseEntity<ProblemDetail> answer, int status, String slug) {
-        assertThat(answer.getStatusCode().value()).isEqualTo(status);
-        assertThat(answer.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE)).startsWith("application/problem+json");
-        assertThat(answer.getBody())
+    private static void assertProblem(ResponseEntity<ProblemDetail> response, int status, String slug) {
+        assertThat(response.getStatusCode().value()).isEqualTo(status);
+        assertThat(response.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE)).startsWith("application/problem+json");
+        assertThat(response.getBody())
                 .isNotNull()
                 .extracting(ProblemDetail::getType)
                 .hasToString("urn:concordat:problem:" + slug);

@@ -27,19 +27,19 @@ final class Demo {
     }
 
     public static void main(String[] arguments) {
-        ProcessHandle.current().parent().ifPresent(Demo::endWith);
+        ProcessHandle.current().parent().ifPresent(Demo::exitWithParent);
         Terminal terminal = Terminal.ofThisProcess();
         int code = 1;
         try {
             code = new Demo(DemoSettings.fromSystemProperties(), terminal).run();
         } catch (IllegalStateException | UncheckedIOException e) {
-            terminal.line(terminal.bad(String.valueOf(e.getMessage())));
+            terminal.line(terminal.red(String.valueOf(e.getMessage())));
         }
         System.exit(code);
     }
 
     /** Exits when the parent exits, because Maven may be killed without a chance to signal this process. */
-    private static void endWith(ProcessHandle parent) {
+    private static void exitWithParent(ProcessHandle parent) {
         Thread.ofPlatform().daemon().name("parent").start(() -> {
             parent.onExit().join();
             System.exit(1);
@@ -47,17 +47,17 @@ final class Demo {
     }
 
     private int run() {
-        List<String> taken = settings.taken();
-        if (!taken.isEmpty()) {
-            taken.forEach(terminal::line);
+        List<String> portConflicts = settings.portConflicts();
+        if (!portConflicts.isEmpty()) {
+            portConflicts.forEach(terminal::line);
             return 1;
         }
-        forgetLogs();
+        deleteOldLogs();
         terminal.heading("Concordat: atomic money transfers between two databases");
-        terminal.line(terminal.quiet("Output of each process: " + settings.logs()));
+        terminal.line(terminal.dim("Output of each process: " + settings.logs()));
         terminal.line("");
         Stack stack = start();
-        boolean clean = new Story(stack, settings, terminal).play();
+        boolean clean = new DemoScenario(stack, settings, terminal).run();
         if (!settings.exit()) {
             serve(stack);
         }
@@ -67,27 +67,27 @@ final class Demo {
     private Stack start() {
         StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports(), EffectAudit.ENABLED);
         Stopwatch watch = new Stopwatch();
-        terminal.line(terminal.quiet("Starting the databases, the coordinators and the services"));
+        terminal.line(terminal.dim("Starting the databases, the coordinators and the services"));
         Stack stack = Stack.prepare(plan, settings.onMariaDb());
         Runtime.getRuntime().addShutdownHook(new Thread(stack::close, "end of the demo"));
         var ports = settings.ports();
-        started("PostgreSQL, durable", "127.0.0.1:" + ports.postgres(), watch);
+        printStarted("PostgreSQL, durable", "127.0.0.1:" + ports.postgres(), watch);
         if (!settings.onMariaDb().isEmpty()) {
-            started("MariaDB, durable", "for " + String.join(", ", settings.onMariaDb()), watch);
+            printStarted("MariaDB, durable", "for " + String.join(", ", settings.onMariaDb()), watch);
         }
         stack.processes().forEach(JavaProcess::start);
         stack.coordinators().forEach(JavaProcess::awaitReady);
-        started("3 coordinators", "http://127.0.0.1:" + spell(ports.coordinators()), watch);
+        printStarted("3 coordinators", "http://127.0.0.1:" + joinPorts(ports.coordinators()), watch);
         stack.processes().forEach(JavaProcess::awaitReady);
-        started(
+        printStarted(
                 "2 banks, transfers",
-                "http://127.0.0.1:" + spell(List.of(ports.bankA(), ports.bankB(), ports.transfer())),
+                "http://127.0.0.1:" + joinPorts(List.of(ports.bankA(), ports.bankB(), ports.transfer())),
                 watch);
         return stack;
     }
 
-    private void started(String what, String where, Stopwatch watch) {
-        terminal.line("%-20s %-34s %s".formatted(what, where, terminal.quiet(watch.lap())));
+    private void printStarted(String component, String location, Stopwatch watch) {
+        terminal.line("%-20s %-34s %s".formatted(component, location, terminal.dim(watch.lap())));
     }
 
     private void serve(Stack stack) {
@@ -111,7 +111,7 @@ final class Demo {
     }
 
     /** Deletes the logs of the previous run. */
-    private void forgetLogs() {
+    private void deleteOldLogs() {
         if (!Files.isDirectory(settings.logs())) {
             return;
         }
@@ -125,7 +125,7 @@ final class Demo {
         }
     }
 
-    private static String spell(List<Integer> ports) {
+    private static String joinPorts(List<Integer> ports) {
         return String.join(", ", ports.stream().map(String::valueOf).toList());
     }
 }

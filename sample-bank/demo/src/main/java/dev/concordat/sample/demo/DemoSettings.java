@@ -48,7 +48,7 @@ record DemoSettings(
     }
 
     /** Returns an error message for each port that is already in use. */
-    List<String> taken() {
+    List<String> portConflicts() {
         Map<Integer, String> flags = new LinkedHashMap<>();
         ports.coordinators().forEach(port -> flags.put(port, "demo.coordinator-port=… (the first of three)"));
         ports.raft().forEach(port -> flags.put(port, "demo.raft-port=… (the first of three)"));
@@ -56,14 +56,14 @@ record DemoSettings(
         flags.put(ports.bankA(), "demo.bank-a-port=…");
         flags.put(ports.bankB(), "demo.bank-b-port=…");
         flags.put(ports.postgres(), "demo.postgres-port=…");
-        List<String> taken = new ArrayList<>();
+        List<String> conflicts = new ArrayList<>();
         flags.forEach((port, flag) -> {
             if (!Ports.isFree(port)) {
-                taken.add("Port %d is taken: stop the process that listens on it, or choose another port with -D%s"
+                conflicts.add("Port %d is taken: stop the process that listens on it, or choose another port with -D%s"
                         .formatted(port, flag));
             }
         });
-        return taken;
+        return conflicts;
     }
 
     private static Set<String> servicesOnMariaDb() {
@@ -77,7 +77,7 @@ record DemoSettings(
         return services;
     }
 
-    private static int number(String name, int standard) {
-        return Integer.getInteger("demo." + name, standard);
+    private static int number(String name, int defaultValue) {
+        return Integer.getInteger("demo." + name, defaultValue);
     }
 }

@@ -13,38 +13,38 @@ final class ProgressLine {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("progress").factory());
     private final Terminal terminal;
-    private final ReplyCount tally;
-    private final int all;
+    private final ReplyCount counts;
+    private final int total;
 
-    ProgressLine(Terminal terminal, ReplyCount tally, int all) {
+    ProgressLine(Terminal terminal, ReplyCount counts, int total) {
         this.terminal = terminal;
-        this.tally = tally;
-        this.all = all;
+        this.counts = counts;
+        this.total = total;
     }
 
     void start() {
-        long period = terminal.moves() ? 200 : 3000;
+        long period = terminal.isInteractive() ? 200 : 3000;
         var unused = timer.scheduleAtFixedRate(this::show, period, period, TimeUnit.MILLISECONDS);
     }
 
     /** Displays the final state and stops refreshing. */
-    void end() {
+    void stop() {
         timer.shutdownNow();
         show();
     }
 
     private void show() {
-        long settled = tally.settled();
-        int full = (int) (settled * WIDTH / Math.max(1, all));
+        long settled = counts.settled();
+        int filled = (int) (settled * WIDTH / Math.max(1, total));
         terminal.progress("%s%s %5d/%d   acknowledged %d   refused %d   aborted %d   retried %d"
                 .formatted(
-                        "█".repeat(full),
-                        terminal.quiet("░".repeat(WIDTH - full)),
+                        "█".repeat(filled),
+                        terminal.dim("░".repeat(WIDTH - filled)),
                         settled,
-                        all,
-                        tally.done(),
-                        tally.refused(),
-                        tally.aborted(),
-                        tally.retries()));
+                        total,
+                        counts.done(),
+                        counts.refused(),
+                        counts.aborted(),
+                        counts.retries()));
     }
 }

@@ -13,12 +13,12 @@ final class Terminal {
     private static final String CLEAR_LINE = "\r\u001b[2K";
 
     private final PrintStream out;
-    private final boolean moves;
-    private boolean open;
+    private final boolean interactive;
+    private boolean progressVisible;
 
-    Terminal(PrintStream out, boolean moves) {
+    Terminal(PrintStream out, boolean interactive) {
         this.out = out;
-        this.moves = moves;
+        this.interactive = interactive;
     }
 
     static Terminal ofThisProcess() {
@@ -27,8 +27,8 @@ final class Terminal {
                 Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false));
     }
 
-    boolean moves() {
-        return moves;
+    boolean isInteractive() {
+        return interactive;
     }
 
     synchronized void line(String text) {
@@ -44,39 +44,39 @@ final class Terminal {
 
     /** Replaces the progress line. If the output is not a terminal, prints an ordinary line instead. */
     synchronized void progress(String text) {
-        if (moves) {
+        if (interactive) {
             out.print(CLEAR_LINE + "  " + text);
-            open = true;
+            progressVisible = true;
         } else {
             out.println("  " + text);
         }
         out.flush();
     }
 
-    String good(String text) {
-        return paint("32", text);
+    String green(String text) {
+        return style("32", text);
     }
 
-    String bad(String text) {
-        return paint("31", text);
+    String red(String text) {
+        return style("31", text);
     }
 
     String bold(String text) {
-        return paint("1", text);
+        return style("1", text);
     }
 
-    String quiet(String text) {
-        return paint("2", text);
+    String dim(String text) {
+        return style("2", text);
     }
 
-    private String paint(String code, String text) {
-        return moves ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+    private String style(String code, String text) {
+        return interactive ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
     }
 
     private void endProgress() {
-        if (open) {
+        if (progressVisible) {
             out.println();
-            open = false;
+            progressVisible = false;
         }
     }
 }

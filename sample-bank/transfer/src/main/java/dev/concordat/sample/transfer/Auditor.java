@@ -24,7 +24,7 @@ class Auditor {
 
     private static final String NONE = "none";
 
-    private final GlobalTransactionTemplate globally;
+    private final GlobalTransactionTemplate globalTemplate;
     private final GlobalTransactionOptions options;
     private final Banks banks;
     private final TransferRepository transfers;
@@ -32,13 +32,13 @@ class Auditor {
     private final EffectAuditor effects;
 
     Auditor(
-            GlobalTransactionTemplate globally,
+            GlobalTransactionTemplate globalTemplate,
             TransferProperties properties,
             Banks banks,
             TransferRepository transfers,
             PreparedBranches branches,
             EffectAuditor effects) {
-        this.globally = globally;
+        this.globalTemplate = globalTemplate;
         this.options = GlobalTransactionOptions.DEFAULTS.withName("audit").withTimeout(properties.timeout());
         this.banks = banks;
         this.transfers = transfers;
@@ -52,8 +52,8 @@ class Auditor {
      * @throws ProblemException if a bank is unreachable
      */
     AuditView audit() {
-        AtomicReference<String> own = new AtomicReference<>(NONE);
-        List<BankClient.BankAudit> sums = sums(own);
+        AtomicReference<String> auditTransaction = new AtomicReference<>(NONE);
+        List<BankClient.BankAudit> sums = sums(auditTransaction);
         Money total = sum(sums.stream().map(BankClient.BankAudit::total).toList());
         Money initial =
                 sum(sums.stream().map(BankClient.BankAudit::initialTotal).toList());
@@ -61,34 +61,34 @@ class Auditor {
                 total,
                 initial,
                 total.equals(initial),
-                prepared(own.get()),
+                countPrepared(auditTransaction.get()),
                 transfers.count(),
                 effects.fees().orElse(null),
                 effects.events().orElse(null));
     }
 
-    private List<BankClient.BankAudit> sums(AtomicReference<String> own) {
+    private List<BankClient.BankAudit> sums(AtomicReference<String> auditTransaction) {
         try {
-            return globally.execute(options, transaction -> {
-                own.set(Objects.requireNonNull(transaction).id().value());
-                return ask(true, NONE);
+            return globalTemplate.execute(options, transaction -> {
+                auditTransaction.set(Objects.requireNonNull(transaction).id().value());
+                return queryBanks(true, NONE);
             });
         } catch (RestClientException | GlobalTransactionException e) {
-            return unlocked(own.get());
+            return queryUnlocked(auditTransaction.get());
         }
     }
 
     /** Counts prepared transactions, except the audit's own branches, which may still be completing. */
-    private long prepared(String own) {
-        return branches.countExcept(own)
-                + unlocked(own).stream()
+    private long countPrepared(String auditTransaction) {
+        return branches.countExcept(auditTransaction)
+                + queryUnlocked(auditTransaction).stream()
                         .mapToLong(BankClient.BankAudit::prepared)
                         .sum();
     }
 
-    private List<BankClient.BankAudit> unlocked(String own) {
+    private List<BankClient.BankAudit> queryUnlocked(String auditTransaction) {
         try {
-            return ask(false, own);
+            return queryBanks(false, auditTransaction);
         } catch (RestClientException e) {
             throw new ProblemException(new Problem(
                     HttpStatus.SERVICE_UNAVAILABLE,
@@ -98,7 +98,7 @@ class Auditor {
         }
     }
 
-    private List<BankClient.BankAudit> ask(boolean locked, String except) {
+    private List<BankClient.BankAudit> queryBanks(boolean locked, String except) {
         return banks.all().stream().map(bank -> bank.audit(locked, except)).toList();
     }
 

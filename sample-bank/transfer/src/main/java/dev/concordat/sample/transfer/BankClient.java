@@ -12,7 +12,7 @@ interface BankClient {
 
     /** Posts an amount, negative for a debit, as a branch of the current global transaction. */
     @PostExchange("/accounts/{number}/entries")
-    void book(@PathVariable int number, @RequestBody Entry entry);
+    void postEntry(@PathVariable int number, @RequestBody Entry entry);
 
     /** Returns the committed debits of an account. */
     @GetExchange("/accounts/{number}/debits")

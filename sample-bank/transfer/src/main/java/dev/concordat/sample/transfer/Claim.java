@@ -14,9 +14,9 @@ sealed interface Claim {
     /**
      * The request already has a stored response.
      *
-     * @param answer the response to return again
+     * @param response the response to return again
      */
-    record Answered(Answer answer) implements Claim {}
+    record Completed(TransferResponse response) implements Claim {}
 
     /** Another attempt is in progress, or its outcome is not yet known. */
     record Busy() implements Claim {}

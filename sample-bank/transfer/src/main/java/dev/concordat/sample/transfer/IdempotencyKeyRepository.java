@@ -23,7 +23,7 @@ interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
             values (:key, :request, 1, now() + make_interval(secs => :leaseSeconds))
             on conflict do nothing
             """)
-    boolean open(String key, String request, long leaseSeconds);
+    boolean insertIfAbsent(String key, String request, long leaseSeconds);
 
     /** Takes over the key if the previous attempt's lease expired without a response, and returns whether it did. */
     @Modifying
@@ -40,5 +40,5 @@ interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
             update idempotency_key set status = :status, body = :body
             where key = :key and attempt = :attempt and status is null
             """)
-    boolean answer(String key, int attempt, int status, String body);
+    boolean storeResponse(String key, int attempt, int status, String body);
 }

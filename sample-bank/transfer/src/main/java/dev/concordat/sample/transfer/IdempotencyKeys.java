@@ -12,19 +12,19 @@ import org.springframework.transaction.support.TransactionTemplate;
 class IdempotencyKeys {
 
     private final IdempotencyKeyRepository keys;
-    private final TransactionTemplate local;
+    private final TransactionTemplate localTemplate;
     private final long leaseSeconds;
 
-    IdempotencyKeys(IdempotencyKeyRepository keys, TransactionTemplate local, TransferProperties properties) {
+    IdempotencyKeys(IdempotencyKeyRepository keys, TransactionTemplate localTemplate, TransferProperties properties) {
         this.keys = keys;
-        this.local = local;
+        this.localTemplate = localTemplate;
         this.leaseSeconds = properties.lease().toSeconds();
     }
 
     /** Claims the key in its own local transaction. Must be called outside a global transaction. */
     Claim claim(String key, String request) {
         try {
-            return local.execute(status -> tryClaim(key, request));
+            return localTemplate.execute(status -> tryClaim(key, request));
         } catch (PessimisticLockingFailureException e) {
             // The previous attempt's response is prepared, and its outcome is not yet known.
             return new Claim.Busy();
@@ -32,23 +32,23 @@ class IdempotencyKeys {
     }
 
     /** Stores the response to a request that moved no money. Does nothing if the attempt no longer owns the key. */
-    void keep(Claim.Owned claim, Answer answer) {
-        local.executeWithoutResult(status -> keys.answer(claim.key(), claim.attempt(), answer.status(), answer.body()));
+    void storeResponse(Claim.Owned claim, TransferResponse response) {
+        localTemplate.executeWithoutResult(status -> keys.storeResponse(claim.key(), claim.attempt(), response.status(), response.body()));
     }
 
     private Claim tryClaim(String key, String request) {
-        if (keys.open(key, request, leaseSeconds)) {
+        if (keys.insertIfAbsent(key, request, leaseSeconds)) {
             return new Claim.Owned(key, 1);
         }
-        IdempotencyKey known = keys.findLocked(key);
-        if (!known.request().equals(request)) {
+        IdempotencyKey existing = keys.findLocked(key);
+        if (!existing.request().equals(request)) {
             return new Claim.Reused();
         }
-        if (known.status() != null && known.body() != null) {
-            return new Claim.Answered(new Answer(known.status(), known.body()));
+        if (existing.status() != null && existing.body() != null) {
+            return new Claim.Completed(new TransferResponse(existing.status(), existing.body()));
         }
-        return keys.takeOver(key, known.attempt(), leaseSeconds)
-                ? new Claim.Owned(key, known.attempt() + 1)
+        return keys.takeOver(key, existing.attempt(), leaseSeconds)
+                ? new Claim.Owned(key, existing.attempt() + 1)
                 : new Claim.Busy();
     }
 }

@@ -18,7 +18,7 @@ interface MariaDbIdempotencyKeyRepository extends IdempotencyKeyRepository {
             insert ignore into idempotency_key (`key`, request, attempt, leased_until)
             values (:key, :request, 1, utc_timestamp(6) + interval :leaseSeconds second)
             """)
-    boolean open(String key, String request, long leaseSeconds);
+    boolean insertIfAbsent(String key, String request, long leaseSeconds);
 
     @Override
     @Modifying
@@ -35,5 +35,5 @@ interface MariaDbIdempotencyKeyRepository extends IdempotencyKeyRepository {
             update idempotency_key set status = :status, body = :body
             where `key` = :key and attempt = :attempt and status is null
             """)
-    boolean answer(String key, int attempt, int status, String body);
+    boolean storeResponse(String key, int attempt, int status, String body);
 }

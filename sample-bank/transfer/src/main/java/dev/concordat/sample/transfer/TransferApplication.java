@@ -3,7 +3,7 @@ package dev.concordat.sample.transfer;
 import dev.concordat.sample.LockTimeouts;
 import dev.concordat.sample.PreparedBranches;
 import dev.concordat.sample.ProblemAdvice;
-import dev.concordat.sample.StartCache;
+import dev.concordat.sample.AotCacheWarning;
 import dev.concordat.sample.StrictJson;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Import;
 /** Starts the transfer service. */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableConfigurationProperties(TransferProperties.class)
-@Import({LockTimeouts.class, PreparedBranches.class, ProblemAdvice.class, StartCache.class, StrictJson.class})
+@Import({LockTimeouts.class, PreparedBranches.class, ProblemAdvice.class, AotCacheWarning.class, StrictJson.class})
 class TransferApplication {
 
     public static void main(String[] arguments) {

@@ -16,61 +16,61 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class TransferController {
 
-    private static final int LONGEST_KEY = 255;
+    private static final int MAX_KEY_LENGTH = 255;
 
     private final Transfers transfers;
     private final IdempotencyKeys keys;
     private final Banks banks;
-    private final Answers answers;
+    private final TransferResponses responses;
 
-    TransferController(Transfers transfers, IdempotencyKeys keys, Banks banks, Answers answers) {
+    TransferController(Transfers transfers, IdempotencyKeys keys, Banks banks, TransferResponses responses) {
         this.transfers = transfers;
         this.keys = keys;
         this.banks = banks;
-        this.answers = answers;
+        this.responses = responses;
     }
 
     @PostMapping("/transfers")
     ResponseEntity<String> transfer(
             @RequestBody TransferRequest request,
             @RequestHeader(name = "Idempotency-Key", required = false) @Nullable String key) {
-        return (key == null ? answer(request, null) : once(request, key)).toResponse();
+        return (key == null ? execute(request, null) : executeOnce(request, key)).toEntity();
     }
 
-    private Answer once(TransferRequest request, String key) {
-        if (key.isBlank() || key.length() > LONGEST_KEY) {
+    private TransferResponse executeOnce(TransferRequest request, String key) {
+        if (key.isBlank() || key.length() > MAX_KEY_LENGTH) {
             throw new ProblemException(
-                    Problem.invalidRequest("An Idempotency-Key has 1 to " + LONGEST_KEY + " characters."));
+                    Problem.invalidRequest("An Idempotency-Key has 1 to " + MAX_KEY_LENGTH + " characters."));
         }
         return switch (keys.claim(key, request.canonical())) {
-            case Claim.Owned claim -> answerAndKeep(request, claim);
-            case Claim.Answered answered -> answered.answer();
-            case Claim.Busy busy -> answers.refused(Problems.requestInProgress());
-            case Claim.Reused reused -> answers.refused(Problems.keyReused());
+            case Claim.Owned claim -> executeAndStore(request, claim);
+            case Claim.Completed completed -> completed.response();
+            case Claim.Busy busy -> responses.refused(Problems.requestInProgress());
+            case Claim.Reused reused -> responses.refused(Problems.keyReused());
         };
     }
 
-    private Answer answerAndKeep(TransferRequest request, Claim.Owned claim) {
-        Answer answer = answer(request, claim);
-        if (answer.isRefusal() && answer.isFinal()) {
-            keys.keep(claim, answer);
+    private TransferResponse executeAndStore(TransferRequest request, Claim.Owned claim) {
+        TransferResponse response = execute(request, claim);
+        if (response.isRefusal() && response.isFinal()) {
+            keys.storeResponse(claim, response);
         }
-        return answer;
+        return response;
     }
 
-    private Answer answer(TransferRequest request, Claim.@Nullable Owned claim) {
+    private TransferResponse execute(TransferRequest request, Claim.@Nullable Owned claim) {
         try {
             return transfers.transfer(TransferOrder.of(request, banks.names()), claim);
         } catch (ProblemException e) {
-            return answers.refused(e.problem());
+            return responses.refused(e.problem());
         } catch (GlobalTransactionAbortedException e) {
-            return answers.refused(
-                    Problems.aborted(e.reason()).in(e.transaction().value()));
+            return responses.refused(
+                    Problems.aborted(e.reason()).withTransaction(e.transaction().value()));
         } catch (BranchRefusedException e) {
-            return answers.refused(Problems.aborted("it timed out, or a branch was refused")
-                    .in(e.transaction().value()));
+            return responses.refused(Problems.aborted("it timed out, or a branch was refused")
+                    .withTransaction(e.transaction().value()));
         } catch (UnknownOutcomeException e) {
-            return answers.refused(Problems.outcomeUnknown().in(e.transaction().value()));
+            return responses.refused(Problems.outcomeUnknown().withTransaction(e.transaction().value()));
         }
     }
 }

@@ -25,8 +25,8 @@ class TransferRecords {
      * @throws IllegalStateException if another attempt has taken over the key; the transfer must then abort
      */
     @Transactional
-    void write(Transfer transfer, Claim.@Nullable Owned claim, Answer answer) {
-        if (claim != null && !keys.answer(claim.key(), claim.attempt(), answer.status(), answer.body())) {
+    void write(Transfer transfer, Claim.@Nullable Owned claim, TransferResponse response) {
+        if (claim != null && !keys.storeResponse(claim.key(), claim.attempt(), response.status(), response.body())) {
             throw new IllegalStateException("another attempt has taken over the idempotency key");
         }
         aggregates.insert(transfer);

@@ -11,23 +11,23 @@ import org.springframework.stereotype.Service;
 @Service
 class Transfers {
 
-    private final Teller teller;
+    private final BankGateway bankGateway;
     private final TransferRecords records;
-    private final Answers answers;
+    private final TransferResponses responses;
     private final Optional<DailyLimit> dailyLimit;
     private final Optional<Fees> fees;
     private final Optional<TransferEvents> events;
 
     Transfers(
-            Teller teller,
+            BankGateway bankGateway,
             TransferRecords records,
-            Answers answers,
+            TransferResponses responses,
             Optional<DailyLimit> dailyLimit,
             Optional<Fees> fees,
             Optional<TransferEvents> events) {
-        this.teller = teller;
+        this.bankGateway = bankGateway;
         this.records = records;
-        this.answers = answers;
+        this.responses = responses;
         this.dailyLimit = dailyLimit;
         this.fees = fees;
         this.events = events;
@@ -41,20 +41,20 @@ class Transfers {
      * @throws ProblemException if the order is rejected, which aborts the transaction
      */
     @GlobalTransactional(name = "transfer")
-    public Answer transfer(TransferOrder order, Claim.@Nullable Owned claim) {
+    public TransferResponse transfer(TransferOrder order, Claim.@Nullable Owned claim) {
         String transaction =
                 GlobalTransactionContext.current().orElseThrow().id().value();
         try {
             dailyLimit.ifPresent(limit -> limit.check(order));
             long fee = fees.map(provider -> provider.charge(transaction)).orElse(0L);
-            order.entries().forEach(entry -> teller.book(entry.getKey(), entry.getValue()));
+            order.entries().forEach(entry -> bankGateway.postEntry(entry.getKey(), entry.getValue()));
             Transfer transfer = Transfer.of(transaction, order, fee, events.isPresent());
             events.ifPresent(queue -> queue.publish(transfer));
-            Answer answer = answers.committed(transaction);
-            records.write(transfer, claim, answer);
-            return answer;
+            TransferResponse response = responses.committed(transaction);
+            records.write(transfer, claim, response);
+            return response;
         } catch (ProblemException e) {
-            throw new ProblemException(e.problem().in(transaction));
+            throw new ProblemException(e.problem().withTransaction(transaction));
         }
     }
 }

@@ -34,7 +34,7 @@ class FeesAndEventsTest {
     private static final TransferRequest REQUEST = new TransferRequest("bank-a/1", "bank-b/1", "1.00");
 
     @MockitoBean
-    private Teller teller;
+    private BankGateway bankGateway;
 
     @Autowired
     private TransferController controller;
@@ -87,8 +87,8 @@ class FeesAndEventsTest {
                     assertThat(provider.countReserved()).isOne();
                     throw new ProblemException(Problems.insufficientFunds(call.getArgument(0)));
                 })
-                .when(teller)
-                .book(any(), any());
+                .when(bankGateway)
+                .postEntry(any(), any());
         int captured = provider.captured().size();
 
         assertThat(transfer()).isEqualTo(409);
@@ -103,8 +103,8 @@ class FeesAndEventsTest {
                     throw new BranchRefusedException(
                             GlobalTransactionContext.current().orElseThrow().id(), "it has timed out", null);
                 })
-                .when(teller)
-                .book(any(), any());
+                .when(bankGateway)
+                .postEntry(any(), any());
 
         assertThat(transfer()).isEqualTo(409);
 

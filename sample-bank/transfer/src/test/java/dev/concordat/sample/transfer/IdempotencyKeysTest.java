@@ -30,7 +30,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class IdempotencyKeysTest {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();
-    private static final Answer DONE = new Answer(201, "{}");
+    private static final TransferResponse DONE = new TransferResponse(201, "{}");
 
     @Autowired
     private IdempotencyKeyRepository repository;
@@ -74,9 +74,9 @@ class IdempotencyKeysTest {
 
     @Test
     void storedResponseIsReturnedAgain() {
-        keys(60).keep((Claim.Owned) keys(60).claim("k", "r"), DONE);
+        keys(60).storeResponse((Claim.Owned) keys(60).claim("k", "r"), DONE);
 
-        assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Answered(DONE));
+        assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Completed(DONE));
     }
 
     @Test
@@ -85,11 +85,11 @@ class IdempotencyKeysTest {
         var second = (Claim.Owned) keys(60).claim("k", "r");
         assertThat(second.attempt()).isEqualTo(2);
 
-        keys(60).keep(first, DONE);
+        keys(60).storeResponse(first, DONE);
         assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Busy());
 
-        keys(60).keep(second, DONE);
-        assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Answered(DONE));
+        keys(60).storeResponse(second, DONE);
+        assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Completed(DONE));
     }
 
     @Test

@@ -18,7 +18,7 @@ final class Accounts {
     /** Large enough that two callers rarely update the same account. */
     static final int COUNT = 10_000;
 
-    static final String BOOK = "update account set balance = balance + ? where id = ?";
+    static final String UPDATE_BALANCE = "update account set balance = balance + ? where id = ?";
 
     private Accounts() {}
 
@@ -39,12 +39,12 @@ final class Accounts {
         return database.url().startsWith("jdbc:mariadb:");
     }
 
-    static int any() {
+    static int randomId() {
         return 1 + ThreadLocalRandom.current().nextInt(COUNT);
     }
 
-    static void book(Connection connection, int account, int amount) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(BOOK)) {
+    static void updateBalance(Connection connection, int account, int amount) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(UPDATE_BALANCE)) {
             statement.setInt(1, amount);
             statement.setInt(2, account);
             if (statement.executeUpdate() != 1) {

@@ -41,7 +41,7 @@ final class Atomikos implements Subject {
         pool.setXaProperties(properties);
         pool.setMinPoolSize(Pools.SIZE);
         pool.setMaxPoolSize(Pools.SIZE);
-        pool.setBorrowConnectionTimeout(Pools.PATIENCE_SECONDS);
+        pool.setBorrowConnectionTimeout(Pools.TIMEOUT_SECONDS);
         return pool;
     }
 

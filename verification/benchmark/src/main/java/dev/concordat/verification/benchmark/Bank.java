@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @SpringBootConfiguration
 @EnableAutoConfiguration
-@Import(Bank.Booking.class)
+@Import(Bank.AccountController.class)
 public class Bank {
 
     public static void main(String[] arguments) {
@@ -26,41 +26,41 @@ public class Bank {
 
     /** Books an amount in each of the measured ways. */
     @RestController
-    static class Booking {
+    static class AccountController {
 
         private final JdbcTemplate jdbc;
 
-        Booking(JdbcTemplate jdbc) {
+        AccountController(JdbcTemplate jdbc) {
             this.jdbc = jdbc;
         }
 
         @PostMapping("/accounts/{account}/{amount}")
         @Transactional
-        public void book(@PathVariable int account, @PathVariable int amount) {
-            jdbc.update(Accounts.BOOK, amount, account);
+        public void updateBalance(@PathVariable int account, @PathVariable int amount) {
+            jdbc.update(Accounts.UPDATE_BALANCE, amount, account);
         }
 
         @PostMapping("/compensated/{account}/{amount}")
         @TccBranch(name = "compensated", cancel = "undo")
         @Transactional
-        public void bookUnlessCancelled(@PathVariable int account, @PathVariable int amount) {
-            jdbc.update(Accounts.BOOK, amount, account);
+        public void updateWithCompensation(@PathVariable int account, @PathVariable int amount) {
+            jdbc.update(Accounts.UPDATE_BALANCE, amount, account);
         }
 
         @PostMapping("/confirmed/{account}/{amount}")
         @TccBranch(name = "confirmed", confirm = "confirm", cancel = "undo")
         @Transactional
         public void reserve(@PathVariable int account, @PathVariable int amount) {
-            jdbc.update(Accounts.BOOK, amount, account);
+            jdbc.update(Accounts.UPDATE_BALANCE, amount, account);
         }
 
         /** Stands for the write that turns a reservation into a booking. */
         void confirm(int account, int amount) {
-            jdbc.update(Accounts.BOOK, 0, account);
+            jdbc.update(Accounts.UPDATE_BALANCE, 0, account);
         }
 
         void undo(int account, int amount) {
-            jdbc.update(Accounts.BOOK, -amount, account);
+            jdbc.update(Accounts.UPDATE_BALANCE, -amount, account);
         }
     }
 }

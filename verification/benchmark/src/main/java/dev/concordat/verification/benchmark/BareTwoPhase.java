@@ -52,13 +52,13 @@ final class BareTwoPhase implements Subject {
     private void prepare(Connection connection, int account, int amount, String name) throws SQLException {
         if (xa) {
             execute(connection, "xa start '" + name + "'");
-            Accounts.book(connection, account, amount);
+            Accounts.updateBalance(connection, account, amount);
             execute(connection, "xa end '" + name + "'");
             execute(connection, "xa prepare '" + name + "'");
             return;
         }
         connection.setAutoCommit(false);
-        Accounts.book(connection, account, amount);
+        Accounts.updateBalance(connection, account, amount);
         execute(connection, "prepare transaction '" + name + "'");
         connection.setAutoCommit(true);
     }

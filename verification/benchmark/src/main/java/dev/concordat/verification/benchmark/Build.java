@@ -30,21 +30,21 @@ record Build(Path tree) {
 
     /** Returns this JVM's class path, with the starter's jars taken from this build. */
     List<Path> classPath() throws IOException {
-        List<Path> own = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        List<Path> current = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
         if (equals(CURRENT)) {
-            return own;
+            return current;
         }
         try (Stream<Path> files = Files.walk(tree, 4)) {
             return Stream.concat(
-                            own.stream().filter(entry -> !CURRENT.isOfStarter(entry)),
-                            files.filter(this::isOfStarter).filter(Build::isRuntimeJar))
+                            current.stream().filter(entry -> !CURRENT.isStarterPath(entry)),
+                            files.filter(this::isStarterPath).filter(Build::isRuntimeJar))
                     .toList();
         }
     }
 
-    private boolean isOfStarter(Path path) {
+    private boolean isStarterPath(Path path) {
         return STARTER_MODULES.stream().anyMatch(module -> path.toAbsolutePath()
                 .startsWith(tree.resolve(module).toAbsolutePath().normalize()));
     }

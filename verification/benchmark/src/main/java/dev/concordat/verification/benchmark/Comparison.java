@@ -39,7 +39,7 @@ final class Comparison {
 
     /** Warms up the baseline last, so that it is stable just before the comparison. Returns the subjects that are still cold. */
     private List<String> warmUp(Map<String, Subject> subjects, int callers) throws InterruptedException {
-        WarmUp warmUp = new WarmUp(settings.longestWarmUp(callers));
+        WarmUp warmUp = new WarmUp(settings.warmUpLimit(callers));
         List<String> cold = new ArrayList<>();
         for (Map.Entry<String, Subject> subject :
                 List.copyOf(subjects.entrySet()).reversed()) {

@@ -24,16 +24,16 @@ final class Concordat implements Subject {
 
     private final Coordinators coordinators;
     private final ConfigurableApplicationContext context;
-    private final GlobalTransactionTemplate globally;
-    private final Local first;
-    private final Local second;
+    private final GlobalTransactionTemplate globalTemplate;
+    private final LocalDatabase first;
+    private final LocalDatabase second;
 
     /** Starts the application. The coordinators are shared, and their creator closes them. */
     Concordat(Database first, Database second, Coordinators coordinators) {
         this.coordinators = coordinators;
         this.context = new SpringApplicationBuilder(Application.class)
-                .initializers(fresh -> {
-                    GenericApplicationContext beans = (GenericApplicationContext) fresh;
+                .initializers(newContext -> {
+                    GenericApplicationContext beans = (GenericApplicationContext) newContext;
                     beans.registerBean("first", HikariDataSource.class, () -> Pools.of(first));
                     beans.registerBean("second", HikariDataSource.class, () -> Pools.of(second));
                 })
@@ -42,9 +42,9 @@ final class Concordat implements Subject {
                         "--spring.application.name=both",
                         "--server.port=0",
                         "--concordat.coordinator.urls=" + coordinators.urls());
-        this.globally = context.getBean(GlobalTransactionTemplate.class);
-        this.first = new Local(context.getBean("first", DataSource.class));
-        this.second = new Local(context.getBean("second", DataSource.class));
+        this.globalTemplate = context.getBean(GlobalTransactionTemplate.class);
+        this.first = new LocalDatabase(context.getBean("first", DataSource.class));
+        this.second = new LocalDatabase(context.getBean("second", DataSource.class));
     }
 
     /** An application with the starter and nothing else. */
@@ -53,26 +53,26 @@ final class Concordat implements Subject {
     static class Application {}
 
     /** One database and its local transactions. */
-    private static final class Local {
+    private static final class LocalDatabase {
 
         private final TransactionTemplate transactions;
         private final JdbcTemplate jdbc;
 
-        Local(DataSource source) {
+        LocalDatabase(DataSource source) {
             this.transactions = new TransactionTemplate(new JdbcTransactionManager(source));
             this.jdbc = new JdbcTemplate(source);
         }
 
-        void book(int account, int amount) {
-            transactions.executeWithoutResult(status -> jdbc.update(Accounts.BOOK, amount, account));
+        void updateBalance(int account, int amount) {
+            transactions.executeWithoutResult(status -> jdbc.update(Accounts.UPDATE_BALANCE, amount, account));
         }
     }
 
     @Override
     public void transfer(int from, int to) {
-        globally.execute(transaction -> {
-            first.book(from, -1);
-            second.book(to, 1);
+        globalTemplate.execute(transaction -> {
+            first.updateBalance(from, -1);
+            second.updateBalance(to, 1);
             return true;
         });
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -31,7 +31,7 @@ public final class Coordinators implements Subjects.Processes {
     private static final List<String> OPTIONS =
             Stream.concat(Services.OPTIONS.stream(), Stream.of("-Xmx1g")).toList();
 
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final List<JavaProcess> nodes;
 
     /** Starts the nodes and waits until all are ready. */
@@ -42,7 +42,7 @@ public final class Coordinators implements Subjects.Processes {
     Coordinators(int count, Build build) {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
-            this.leash = ProcessLeash.around(data);
+            this.reaper = ProcessReaper.start(data);
             List<Integer> raft =
                     IntStream.range(0, count).mapToObj(index -> Ports.free()).toList();
             String members = IntStream.range(0, count)
@@ -66,7 +66,7 @@ public final class Coordinators implements Subjects.Processes {
                                                 "--concordat.data-dir=" + data.resolve(name)),
                                         URI.create("http://127.0.0.1:" + port)),
                                 Settings.TARGET.resolve(name + "-" + port + ".log"),
-                                leash);
+                                reaper);
                     })
                     .toList();
             nodes.forEach(JavaProcess::start);
@@ -105,6 +105,6 @@ public final class Coordinators implements Subjects.Processes {
     @Override
     public void close() {
         nodes.forEach(JavaProcess::stop);
-        leash.close();
+        reaper.close();
     }
 }

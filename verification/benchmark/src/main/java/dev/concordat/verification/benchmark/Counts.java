@@ -22,10 +22,10 @@ final class Counts {
     private static final int TRANSFERS = 100;
 
     /** Long enough for decisions to be delivered and for other work of the last transfer to finish. */
-    private static final long REST_MILLIS = 1_000;
+    private static final long SETTLE_MILLIS = 1_000;
 
     /** An idle connection reports its flushes to the server's statistics only after ten seconds. */
-    private static final long LONG_REST_MILLIS = 10_500;
+    private static final long STATS_DELAY_MILLIS = 10_500;
 
     private static final Pattern STATEMENT = Pattern.compile("LOG: {2}(statement|execute [^:]*): ");
     private static final String REQUESTS = "http_server_requests_seconds_count";
@@ -44,7 +44,7 @@ final class Counts {
                 + " | messages with entries between them | their flushes | callbacks |\n"
                 + "|---|---|---|---|---|---|---|---|\n");
         set("log_statement = 'all'");
-        Thread.sleep(LONG_REST_MILLIS);
+        Thread.sleep(STATS_DELAY_MILLIS);
         try {
             for (Map.Entry<String, Subject> subject : subjects.entrySet()) {
                 text.append("| ").append(subject.getKey());
@@ -67,27 +67,27 @@ final class Counts {
                         .filter(process -> process.getKey().startsWith(Coordinators.NAME))
                         .map(Map.Entry::getValue)
                         .toList();
-        double synced = synced();
+        double walSyncs = walSyncs();
         FlightRecorders recorders = FlightRecorders.start(nodes);
-        Thread.sleep(REST_MILLIS);
+        Thread.sleep(SETTLE_MILLIS);
         double statements = statements();
         double requests = requests(subject);
         for (int i = 0; i < TRANSFERS; i++) {
-            subject.transfer(Accounts.any(), Accounts.any());
+            subject.transfer(Accounts.randomId(), Accounts.randomId());
         }
-        Thread.sleep(REST_MILLIS);
+        Thread.sleep(SETTLE_MILLIS);
         double statementsAfter = statements();
         double requestsAfter = requests(subject);
-        FlightRecorders.Seen seen = recorders.stop();
-        Thread.sleep(LONG_REST_MILLIS);
+        FlightRecorders.EventCounts events = recorders.stop();
+        Thread.sleep(STATS_DELAY_MILLIS);
         return List.of(
                 statementsAfter - statements,
-                synced() - synced,
+                walSyncs() - walSyncs,
                 requestsAfter - requests,
-                (double) seen.entries(),
-                (double) seen.messages(),
-                (double) seen.flushes(),
-                (double) seen.callbacks());
+                (double) events.entries(),
+                (double) events.messages(),
+                (double) events.flushes(),
+                (double) events.callbacks());
     }
 
     private void set(String setting) throws SQLException, InterruptedException {
@@ -96,7 +96,7 @@ final class Counts {
             statement.execute("alter system set " + setting);
             statement.execute("select pg_reload_conf()");
         }
-        Thread.sleep(REST_MILLIS);
+        Thread.sleep(SETTLE_MILLIS);
     }
 
     /** Counts the requests to the coordinators, excluding the benchmark's own actuator requests. */
@@ -118,7 +118,7 @@ final class Counts {
         return STATEMENT.matcher(Files.readString(postgres.log())).results().count();
     }
 
-    private double synced() throws SQLException {
+    private double walSyncs() throws SQLException {
         try (Connection connection = postgres.admin().connect();
                 Statement statement = connection.createStatement();
                 ResultSet wal = statement.executeQuery("select wal_sync from pg_stat_wal")) {

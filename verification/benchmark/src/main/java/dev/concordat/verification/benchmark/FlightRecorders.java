@@ -32,7 +32,7 @@ final class FlightRecorders {
     }
 
     /** The recorded events, counted by kind. */
-    record Seen(List<RecordedEvent> events) {
+    record EventCounts(List<RecordedEvent> events) {
 
         int entries() {
             return count("dev.concordat.Entry", event -> true);
@@ -60,11 +60,11 @@ final class FlightRecorders {
     }
 
     /** Stops the recordings. */
-    Seen stop() throws IOException, InterruptedException {
+    EventCounts stop() throws IOException, InterruptedException {
         List<RecordedEvent> events = new ArrayList<>();
         for (FlightRecording recording : recordings) {
             events.addAll(recording.stop());
         }
-        return new Seen(events);
+        return new EventCounts(events);
     }
 }

@@ -21,8 +21,8 @@ final class JtaTransfers {
         manager.begin();
         try (Connection one = first.getConnection();
                 Connection other = second.getConnection()) {
-            Accounts.book(one, from, -1);
-            Accounts.book(other, to, 1);
+            Accounts.updateBalance(one, from, -1);
+            Accounts.updateBalance(other, to, 1);
         } catch (Exception e) {
             manager.rollback();
             throw e;

@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark;
 
 import dev.concordat.verification.support.LocalPostgres;
-import dev.concordat.verification.support.Usage;
+import dev.concordat.verification.support.CpuUsage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -41,7 +41,7 @@ final class Meter {
 
         Reading since(Reading before) {
             Map<String, Duration> spent = new TreeMap<>();
-            cpu.forEach((who, time) -> spent.put(who, time.minus(before.cpu().getOrDefault(who, Duration.ZERO))));
+            cpu.forEach((processName, time) -> spent.put(processName, time.minus(before.cpu().getOrDefault(processName, Duration.ZERO))));
             return new Reading(spent, flushes - before.flushes());
         }
     }
@@ -56,7 +56,7 @@ final class Meter {
     Reading read(Subject subject) {
         Map<String, Duration> cpu = new TreeMap<>();
         cpu.put(DATABASE, databaseCpu.get());
-        jvms(subject).forEach((who, process) -> cpu.put(who, time(List.of(process))));
+        jvms(subject).forEach((processName, process) -> cpu.put(processName, time(List.of(process))));
         return new Reading(cpu, flushes.getAsLong());
     }
 
@@ -64,7 +64,7 @@ final class Meter {
     static Duration timeOf(LocalPostgres postgres) {
         List<ProcessHandle> server = postgres.processes();
         // Pools close idle sessions, whose backends were children of the postmaster.
-        return time(server).plus(Usage.ofEndedChildren(server.getFirst()));
+        return time(server).plus(CpuUsage.ofExitedChildren(server.getFirst()));
     }
 
     static Duration time(List<ProcessHandle> processes) {

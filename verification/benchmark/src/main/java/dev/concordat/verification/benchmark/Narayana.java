@@ -49,7 +49,7 @@ final class Narayana implements Subject {
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                     .connectionPoolConfiguration(pool -> pool.initialSize(Pools.SIZE)
                             .maxSize(Pools.SIZE)
-                            .acquisitionTimeout(Duration.ofSeconds(Pools.PATIENCE_SECONDS))
+                            .acquisitionTimeout(Duration.ofSeconds(Pools.TIMEOUT_SECONDS))
                             .transactionIntegration(new NarayanaTransactionIntegration(manager, registry))
                             .connectionFactoryConfiguration(factory -> factory.connectionProviderClassName(
                                             Accounts.isOnMariaDb(database)

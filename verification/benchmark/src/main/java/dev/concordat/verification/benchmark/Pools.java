@@ -7,7 +7,7 @@ import dev.concordat.verification.support.Database;
 final class Pools {
 
     static final int SIZE = 20;
-    static final int PATIENCE_SECONDS = 30;
+    static final int TIMEOUT_SECONDS = 30;
 
     private Pools() {}
 
@@ -17,7 +17,7 @@ final class Pools {
         pool.setUsername(database.user());
         pool.setPassword(database.password());
         pool.setMaximumPoolSize(SIZE);
-        pool.setConnectionTimeout(PATIENCE_SECONDS * 1_000L);
+        pool.setConnectionTimeout(TIMEOUT_SECONDS * 1_000L);
         return pool;
     }
 }

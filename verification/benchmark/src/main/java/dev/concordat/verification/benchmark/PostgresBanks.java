@@ -11,7 +11,7 @@ import java.util.Map;
 /** A PostgreSQL server with two databases of accounts, on which subjects are compared. */
 final class PostgresBanks implements AutoCloseable {
 
-    private static final int MOST_CONNECTIONS = 600;
+    private static final int MAX_CONNECTIONS = 600;
 
     /** Adds CPU profiles and counts of statements, messages and flushes, which take a minute per subject. */
     private static final boolean DETAILS = Boolean.getBoolean("benchmark.details");
@@ -30,8 +30,8 @@ final class PostgresBanks implements AutoCloseable {
         this.postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
         try (Connection connection = postgres.admin().connect();
                 Statement statement = connection.createStatement()) {
-            statement.execute("alter system set max_connections = " + MOST_CONNECTIONS);
-            statement.execute("alter system set max_prepared_transactions = " + MOST_CONNECTIONS);
+            statement.execute("alter system set max_connections = " + MAX_CONNECTIONS);
+            statement.execute("alter system set max_prepared_transactions = " + MAX_CONNECTIONS);
             statement.execute("alter system reset shared_buffers");
             report.add("PostgreSQL " + connection.getMetaData().getDatabaseProductVersion() + "\n");
         }

@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -33,7 +33,7 @@ final class Services implements Subjects.Processes {
             "-XX:CompilerThreadPriority=-15",
             "--enable-native-access=ALL-UNNAMED");
 
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final List<JavaProcess> banks;
 
     /**
@@ -47,7 +47,7 @@ final class Services implements Subjects.Processes {
         shared.add("--concordat.coordinator.urls=" + coordinators.urls());
         try {
             Path directory = Files.createTempDirectory("concordat-banks-");
-            this.leash = ProcessLeash.around(directory);
+            this.reaper = ProcessReaper.start(directory);
             Path jar = jar(directory.resolve("bank.jar"), build.classPath());
             this.banks = List.of(
                     bank("first-" + name, databases.first(), shared, jar),
@@ -73,7 +73,7 @@ final class Services implements Subjects.Processes {
                 new JavaProcess.Command(
                         name, List.of(), jar, OPTIONS, arguments, URI.create("http://127.0.0.1:" + port)),
                 Settings.TARGET.resolve(name + ".log"),
-                leash);
+                reaper);
     }
 
     /** Writes a jar that contains only a manifest, which points to the class path. */
@@ -114,6 +114,6 @@ final class Services implements Subjects.Processes {
     @Override
     public void close() {
         banks.forEach(JavaProcess::stop);
-        leash.close();
+        reaper.close();
     }
 }

@@ -30,28 +30,28 @@ public record Settings(List<Integer> callers, int rounds, Duration slice, Durati
     /** Returns the settings, with the given defaults for properties that are not set. */
     public static Settings ofSystem(String callers, int rounds, int sliceSeconds, int warmUpSeconds) {
         return new Settings(
-                words("benchmark.callers", callers)
+                listProperty("benchmark.callers", callers)
                         .map(Integer::valueOf)
                         .sorted()
                         .toList(),
                 Integer.getInteger("benchmark.rounds", rounds),
                 Duration.ofSeconds(Integer.getInteger("benchmark.seconds", sliceSeconds)),
                 Duration.ofSeconds(Integer.getInteger("benchmark.warm", warmUpSeconds)),
-                words("benchmark.subjects", "").toList());
+                listProperty("benchmark.subjects", "").toList());
     }
 
-    private static Stream<String> words(String property, String usual) {
-        return Stream.of(System.getProperty(property, usual).split(","))
+    private static Stream<String> listProperty(String property, String defaultValue) {
+        return Stream.of(System.getProperty(property, defaultValue).split(","))
                 .map(String::strip)
                 .filter(word -> !word.isEmpty());
     }
 
     /** Returns the warm-up limit. Tables with fewer callers run later and get a tenth of it, to bound the run time. */
-    Duration longestWarmUp(int atOnce) {
-        return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(10);
+    Duration warmUpLimit(int concurrency) {
+        return concurrency == callers.getLast() ? warmUp : warmUp.dividedBy(10);
     }
 
-    boolean wants(String subject) {
+    boolean includes(String subject) {
         return subjects.isEmpty() || subjects.contains(subject);
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.verification.benchmark;
 
-import dev.concordat.verification.support.Usage;
+import dev.concordat.verification.support.CpuUsage;
 import dev.concordat.verification.support.WarmUp;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,18 +20,18 @@ import java.util.stream.LongStream;
  *
  * @param perSecond transfers per second
  * @param median the p50 latency in milliseconds
- * @param slow the p99 latency in milliseconds
+ * @param p99 the p99 latency in milliseconds
  * @param cpu the CPU time per transfer in milliseconds, by process name
- * @param compiling the JIT compilers' share of the JVMs' CPU time
+ * @param jitShare the JIT compilers' share of the JVMs' CPU time
  * @param flushes flushes of the database's log per transfer
  * @param failed the number of transfers that threw an exception
  */
 record Slice(
         double perSecond,
         double median,
-        double slow,
+        double p99,
         Map<String, Double> cpu,
-        double compiling,
+        double jitShare,
         double flushes,
         long failed) {
 
@@ -40,38 +40,38 @@ record Slice(
     /** Runs transfers from the given number of callers for the given time. */
     static Slice of(Subject subject, int callers, Duration length, Meter meter) throws InterruptedException {
         Collection<ProcessHandle> jvms = Meter.jvms(subject).values();
-        List<Usage> used = WarmUp.usages(jvms);
+        List<CpuUsage> usageBefore = WarmUp.usages(jvms);
         Meter.Reading before = meter.read(subject);
         long start = System.nanoTime();
-        long end = start + length.toNanos();
+        long deadline = start + length.toNanos();
         List<Future<Caller>> running = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
             for (int i = 0; i < callers; i++) {
-                running.add(threads.submit(() -> new Caller().run(subject, end)));
+                running.add(threads.submit(() -> new Caller().run(subject, deadline)));
             }
         }
         double seconds = (System.nanoTime() - start) / (MILLION * 1_000);
         Meter.Reading spent = meter.read(subject).since(before);
-        double compiling = WarmUp.compiling(used, WarmUp.usages(jvms));
+        double jitShare = WarmUp.jitShare(usageBefore, WarmUp.usages(jvms));
         long[] times = running.stream()
-                .flatMapToLong(caller -> Arrays.stream(done(caller).times()))
+                .flatMapToLong(caller -> Arrays.stream(join(caller).times()))
                 .sorted()
                 .toArray();
-        long failed = running.stream().mapToLong(caller -> done(caller).failed).sum();
+        long failed = running.stream().mapToLong(caller -> join(caller).failed).sum();
         double count = Math.max(1, times.length);
         Map<String, Double> cpu = new TreeMap<>();
-        spent.cpu().forEach((who, time) -> cpu.put(who, time.toNanos() / MILLION / count));
+        spent.cpu().forEach((processName, time) -> cpu.put(processName, time.toNanos() / MILLION / count));
         return new Slice(
                 times.length / seconds,
-                at(times, 0.5),
-                at(times, 0.99),
+                quantileMillis(times, 0.5),
+                quantileMillis(times, 0.99),
                 cpu,
-                compiling,
+                jitShare,
                 spent.flushes() / count,
                 failed);
     }
 
-    private static Caller done(Future<Caller> caller) {
+    private static Caller join(Future<Caller> caller) {
         try {
             return caller.get();
         } catch (InterruptedException | ExecutionException e) {
@@ -79,8 +79,8 @@ record Slice(
         }
     }
 
-    private static double at(long[] sorted, double share) {
-        return sorted.length == 0 ? Double.NaN : sorted[(int) (share * (sorted.length - 1))] / MILLION;
+    private static double quantileMillis(long[] sorted, double quantile) {
+        return sorted.length == 0 ? Double.NaN : sorted[(int) (quantile * (sorted.length - 1))] / MILLION;
     }
 
     /** A caller that starts the next transfer when the previous one has finished. */
@@ -89,15 +89,15 @@ record Slice(
         private final LongStream.Builder times = LongStream.builder();
         private long failed;
 
-        Caller run(Subject subject, long end) {
+        Caller run(Subject subject, long deadline) {
             long now = System.nanoTime();
-            while (now < end) {
+            while (now < deadline) {
                 long before = now;
                 try {
-                    subject.transfer(Accounts.any(), Accounts.any());
+                    subject.transfer(Accounts.randomId(), Accounts.randomId());
                     now = System.nanoTime();
                     times.add(now - before);
-                } catch (Exception refused) {
+                } catch (Exception e) {
                     failed++;
                     now = System.nanoTime();
                 }

@@ -26,13 +26,13 @@ final class Subjects implements AutoCloseable {
 
     /** Starts the subject if it is the first one, which is the baseline, or if the settings select it. */
     void add(String name, Supplier<Subject> subject) {
-        if (started.isEmpty() || settings.wants(name)) {
+        if (started.isEmpty() || settings.includes(name)) {
             started.put(name, subject.get());
         }
     }
 
     /** Returns the processes, which only some subjects need, and stops them after the subjects. */
-    <T extends Processes> T own(T processes) {
+    <T extends Processes> T register(T processes) {
         owned.add(processes);
         return processes;
     }

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
  */
 record Table(String title, int callers, Map<String, List<Slice>> slices) {
 
-    static double median(List<Slice> slices, ToDoubleFunction<Slice> of) {
-        double[] sorted = slices.stream().mapToDouble(of).sorted().toArray();
+    static double median(List<Slice> slices, ToDoubleFunction<Slice> metric) {
+        double[] sorted = slices.stream().mapToDouble(metric).sorted().toArray();
         return sorted[sorted.length / 2];
     }
 
@@ -28,10 +28,10 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
     /** Returns the throughput relative to the first subject, as the median of the per-round ratios. */
     double share(String subject) {
         List<Slice> first = slices.values().iterator().next();
-        List<Slice> own = slices.getOrDefault(subject, List.of());
-        double[] shares = new double[own.size()];
+        List<Slice> subjectSlices = slices.getOrDefault(subject, List.of());
+        double[] shares = new double[subjectSlices.size()];
         for (int i = 0; i < shares.length; i++) {
-            shares[i] = own.get(i).perSecond() / first.get(i).perSecond();
+            shares[i] = subjectSlices.get(i).perSecond() / first.get(i).perSecond();
         }
         Arrays.sort(shares);
         return shares[shares.length / 2];
@@ -43,19 +43,19 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
                 + "| | transfers/s | share | p50 ms | p99 ms | CPU ms per transfer | by process | JIT share of the JVMs"
                 + " | database flushes | failed |\n"
                 + "|---|---|---|---|---|---|---|---|---|---|\n");
-        slices.forEach((subject, own) -> text.append(String.format(
+        slices.forEach((subject, subjectSlices) -> text.append(String.format(
                 Locale.ROOT,
                 "| %s | %.0f | %.2f | %.1f | %.1f | %.2f | %s | %.0f %% | %.2f | %d |%n",
                 subject,
                 perSecond(subject),
                 share(subject),
-                median(own, Slice::median),
-                median(own, Slice::slow),
-                median(own, Table::cpu),
-                parts(own),
-                100 * median(own, Slice::compiling),
-                median(own, Slice::flushes),
-                own.stream().mapToLong(Slice::failed).sum())));
+                median(subjectSlices, Slice::median),
+                median(subjectSlices, Slice::p99),
+                median(subjectSlices, Table::cpu),
+                cpuByProcess(subjectSlices),
+                100 * median(subjectSlices, Slice::jitShare),
+                median(subjectSlices, Slice::flushes),
+                subjectSlices.stream().mapToLong(Slice::failed).sum())));
         return text.append('\n').toString();
     }
 
@@ -63,10 +63,10 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
         return slice.cpu().values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    private static String parts(List<Slice> slices) {
+    private static String cpuByProcess(List<Slice> slices) {
         return slices.getFirst().cpu().keySet().stream()
-                .map(who -> String.format(Locale.ROOT, "%s %.2f", who, median(slices, slice -> slice.cpu()
-                        .getOrDefault(who, 0.0))))
+                .map(processName -> String.format(Locale.ROOT, "%s %.2f", processName, median(slices, slice -> slice.cpu()
+                        .getOrDefault(processName, 0.0))))
                 .collect(Collectors.joining(", "));
     }
 }

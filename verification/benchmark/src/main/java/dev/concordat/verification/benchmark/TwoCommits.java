@@ -25,7 +25,7 @@ final class TwoCommits implements Subject {
     private static void book(HikariDataSource pool, int account, int amount) throws SQLException {
         try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
-            Accounts.book(connection, account, amount);
+            Accounts.updateBalance(connection, account, amount);
             connection.commit();
         }
     }

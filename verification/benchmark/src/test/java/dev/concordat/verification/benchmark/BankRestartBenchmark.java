@@ -7,7 +7,7 @@ import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Profile;
-import dev.concordat.verification.support.Usage;
+import dev.concordat.verification.support.CpuUsage;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ class BankRestartBenchmark {
     private static final double KILLED_AFTER = 0.4;
     private static final int CLIENTS = 16;
     private static final long SEED = 1;
-    private static final long BETWEEN_LOOKS = 50;
+    private static final long POLL_INTERVAL = 50;
 
     /** Prints the bank's downtime and the CPU time of each process during it. */
     @Test
@@ -41,8 +41,8 @@ class BankRestartBenchmark {
             CompletableFuture<Void> clients =
                     CompletableFuture.runAsync(() -> load.run(TRANSFERS, CLIENTS), task -> Thread.ofPlatform()
                             .start(task));
-            while (load.tally().settled() < KILLED_AFTER * TRANSFERS) {
-                Thread.sleep(BETWEEN_LOOKS);
+            while (load.counts().settled() < KILLED_AFTER * TRANSFERS) {
+                Thread.sleep(POLL_INTERVAL);
             }
             killBank(stack, "while " + CLIENTS + " clients go on");
             clients.join();
@@ -58,13 +58,13 @@ class BankRestartBenchmark {
         bank.kill();
         bank.start();
         bank.awaitReady();
-        Duration away = Duration.ofNanos(System.nanoTime() - begin);
-        Usage used = usage(bank);
+        Duration downtime = Duration.ofNanos(System.nanoTime() - begin);
+        CpuUsage used = usage(bank);
         String others = timesOfOthers(stack).entrySet().stream()
                 .map(other -> other.getKey() + " "
                         + other.getValue().minus(before.get(other.getKey())).toMillis())
                 .collect(Collectors.joining(", "));
-        OUT.println(Profile.ofStart("a killed bank is ready after " + away.toMillis() + " ms, " + when, used));
+        OUT.println(Profile.ofStartup("a killed bank is ready after " + downtime.toMillis() + " ms, " + when, used));
         OUT.println("Meanwhile, in ms of processor time: " + others + "\n");
     }
 
@@ -74,11 +74,11 @@ class BankRestartBenchmark {
                 .filter(process -> !process.equals(stack.bankB()))
                 .forEach(process -> times.put(process.name(), usage(process).cpu()));
         times.put(Meter.DATABASE, Meter.timeOf(stack.postgres()));
-        times.put("clients", Usage.of(ProcessHandle.current()).cpu());
+        times.put("clients", CpuUsage.of(ProcessHandle.current()).cpu());
         return times;
     }
 
-    private static Usage usage(JavaProcess process) {
-        return Usage.of(ProcessHandle.of(process.pid()).orElseThrow());
+    private static CpuUsage usage(JavaProcess process) {
+        return CpuUsage.of(ProcessHandle.of(process.pid()).orElseThrow());
     }
 }

@@ -28,8 +28,8 @@ class HeadlineBenchmark {
         try (PostgresBanks banks = new PostgresBanks(report);
                 Services services = new Services("polling", banks, one, Build.CURRENT);
                 Subjects subjects = new Subjects(settings)) {
-            subjects.add("not atomic", () -> new Calls(services, one, Calls.Kind.LOCAL));
-            subjects.add("one coordinator", () -> new Calls(services, one, Calls.Kind.PREPARED));
+            subjects.add("not atomic", () -> new HttpCalls(services, one, HttpCalls.Kind.LOCAL));
+            subjects.add("one coordinator", () -> new HttpCalls(services, one, HttpCalls.Kind.PREPARED));
             banks.compare("Two services", subjects, settings);
         }
     }

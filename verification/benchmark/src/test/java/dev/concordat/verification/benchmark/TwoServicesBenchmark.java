@@ -13,13 +13,13 @@ class TwoServicesBenchmark {
                 Coordinators one = new Coordinators(1);
                 Services services = new Services("polling", banks, one, Build.CURRENT);
                 Subjects subjects = new Subjects(settings)) {
-            subjects.add("not atomic", () -> new Calls(services, one, Calls.Kind.LOCAL));
-            subjects.add("TCC with confirm", () -> new Calls(services, one, Calls.Kind.CONFIRMED));
-            subjects.add("TCC", () -> new Calls(services, one, Calls.Kind.COMPENSATED));
-            subjects.add("one coordinator", () -> new Calls(services, one, Calls.Kind.PREPARED));
+            subjects.add("not atomic", () -> new HttpCalls(services, one, HttpCalls.Kind.LOCAL));
+            subjects.add("TCC with confirm", () -> new HttpCalls(services, one, HttpCalls.Kind.CONFIRMED));
+            subjects.add("TCC", () -> new HttpCalls(services, one, HttpCalls.Kind.COMPENSATED));
+            subjects.add("one coordinator", () -> new HttpCalls(services, one, HttpCalls.Kind.PREPARED));
             subjects.add(
                     "one coordinator without waiting",
-                    () -> new Calls(services, one, Calls.Kind.PREPARED, "concordat.await-completion=0s"));
+                    () -> new HttpCalls(services, one, HttpCalls.Kind.PREPARED, "concordat.await-completion=0s"));
             subjects.add(
                     "one coordinator with callbacks",
                     () -> prepared(
@@ -31,26 +31,26 @@ class TwoServicesBenchmark {
                             "--concordat.participant.delivery=callback"));
             subjects.add(
                     "three coordinators",
-                    () -> prepared(subjects, "replicated", banks, subjects.own(new Coordinators(3)), Build.CURRENT));
+                    () -> prepared(subjects, "replicated", banks, subjects.register(new Coordinators(3)), Build.CURRENT));
             Build.baseline()
                     .ifPresent(other -> subjects.add(
                             "baseline version",
                             () -> prepared(
-                                    subjects, "baseline", banks, subjects.own(new Coordinators(1, other)), other)));
+                                    subjects, "baseline", banks, subjects.register(new Coordinators(1, other)), other)));
             banks.compare("Two services", subjects, settings);
         }
     }
 
-    private static Calls prepared(
+    private static HttpCalls prepared(
             Subjects subjects,
             String name,
             PostgresBanks banks,
             Coordinators coordinators,
             Build build,
             String... arguments) {
-        return new Calls(
-                subjects.own(new Services(name, banks, coordinators, build, arguments)),
+        return new HttpCalls(
+                subjects.register(new Services(name, banks, coordinators, build, arguments)),
                 coordinators,
-                Calls.Kind.PREPARED);
+                HttpCalls.Kind.PREPARED);
     }
 }

@@ -22,14 +22,14 @@ public class Checkout {
 
     @GlobalTransactional
     @Transactional
-    public void buyInOne(Work work) throws Exception {
+    public void buyInLocalTransaction(Work work) throws Exception {
         work.run();
     }
 
     /** Retries on failure, with a new global transaction for each attempt. */
     @Retryable(maxRetries = 2, delay = 1)
     @GlobalTransactional
-    public void buyPatiently(Work work) throws Exception {
+    public void buyWithRetry(Work work) throws Exception {
         work.run();
     }
 }

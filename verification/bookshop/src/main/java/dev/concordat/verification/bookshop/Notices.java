@@ -13,20 +13,20 @@ import org.springframework.transaction.event.TransactionalEventListener;
 public class Notices {
 
     private final Sales sales;
-    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final List<String> received = new CopyOnWriteArrayList<>();
 
     Notices(Sales sales) {
         this.sales = sales;
     }
 
     @Async
-    public CompletableFuture<Void> sellMeanwhile(String book) {
+    public CompletableFuture<Void> sellAsync(String book) {
         sales.sell(book);
         return CompletableFuture.completedFuture(null);
     }
 
     @Async
-    public CompletableFuture<Void> meanwhile(Runnable work) {
+    public CompletableFuture<Void> runAsync(Runnable work) {
         work.run();
         return CompletableFuture.completedFuture(null);
     }
@@ -37,11 +37,11 @@ public class Notices {
     }
 
     @TransactionalEventListener
-    public void hear(Sales.Sold sold) {
-        heard.add(sold.book());
+    public void onSold(Sales.Sold sold) {
+        received.add(sold.writeToTenant());
     }
 
-    public List<String> heard() {
-        return List.copyOf(heard);
+    public List<String> received() {
+        return List.copyOf(received);
     }
 }

@@ -21,7 +21,7 @@ class SaleController {
 
     private final Sales sales;
     private final AsyncTaskExecutor executor;
-    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private final Set<String> attempted = ConcurrentHashMap.newKeySet();
 
     SaleController(Sales sales, AsyncTaskExecutor executor) {
         this.sales = sales;
@@ -31,7 +31,7 @@ class SaleController {
     @PostMapping("/{book}")
     String sell(@PathVariable("book") String book) {
         sales.sell(book);
-        sales.take(book);
+        sales.writeToWarehouse(book);
         return "sold";
     }
 
@@ -44,14 +44,14 @@ class SaleController {
     @PostMapping("/{book}/second-attempt")
     String sellAtSecondAttempt(@PathVariable("book") String book) {
         sales.sell(book);
-        if (asked.add(book)) {
+        if (attempted.add(book)) {
             throw new IllegalStateException("the first time");
         }
         return "sold";
     }
 
     @PostMapping("/{book}/see-other")
-    ResponseEntity<Void> sellAndLeadOn(@PathVariable("book") String book) {
+    ResponseEntity<Void> sellAndRedirect(@PathVariable("book") String book) {
         sales.sell(book);
         return ResponseEntity.status(HttpStatus.SEE_OTHER)
                 .location(ServletUriComponentsBuilder.fromCurrentContextPath()
@@ -61,12 +61,12 @@ class SaleController {
     }
 
     @GetMapping("/{book}")
-    String look(@PathVariable("book") String book) {
+    String get(@PathVariable("book") String book) {
         return book;
     }
 
     @PostMapping("/{book}/later")
-    CompletableFuture<String> sellLater(@PathVariable("book") String book) {
+    CompletableFuture<String> sellAsync(@PathVariable("book") String book) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     sales.sell(book);

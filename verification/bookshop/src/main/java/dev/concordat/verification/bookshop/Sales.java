@@ -31,7 +31,7 @@ public class Sales {
     }
 
     /** The event published when a sale is saved. */
-    public record Sold(String book) {}
+    public record Sold(String writeToTenant) {}
 
     @Transactional
     public void sell(String book) {
@@ -53,17 +53,17 @@ public class Sales {
     }
 
     @Transactional(propagation = Propagation.REQUIRES_NEW)
-    public void note(String book) {
+    public void writeInNewTransaction(String book) {
         jdbc.update("insert into receipt (book) values (?)", book);
     }
 
     @Transactional("warehouseTransactionManager")
-    public void take(String book) {
+    public void writeToWarehouse(String book) {
         warehouse.update("insert into receipt (book) values (?)", book);
     }
 
     @Transactional("tenantTransactionManager")
-    public void book(String book) {
+    public void writeToTenant(String book) {
         tenants.update("insert into receipt (book) values (?)", book);
     }
 }

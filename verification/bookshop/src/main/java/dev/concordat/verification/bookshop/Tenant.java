@@ -10,16 +10,16 @@ public final class Tenant {
     private Tenant() {}
 
     /** Runs the work with the given tenant as the current one. */
-    public static void during(String tenant, Runnable work) {
-        String before = CURRENT.get();
+    public static void runAs(String tenant, Runnable work) {
+        String previous = CURRENT.get();
         CURRENT.set(tenant);
         try {
             work.run();
         } finally {
-            if (before == null) {
+            if (previous == null) {
                 CURRENT.remove();
             } else {
-                CURRENT.set(before);
+                CURRENT.set(previous);
             }
         }
     }

@@ -11,7 +11,7 @@ import dev.concordat.verification.site.Deployment;
 import dev.concordat.verification.site.Gateway;
 import dev.concordat.verification.site.Host;
 import dev.concordat.verification.site.SecurityConfiguration;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class BookshopIT {
     private static final String ROLE = "bookshop_tenant";
     private static final AtomicInteger BOOKS = new AtomicInteger();
 
-    private final Site site = Site.shared();
+    private final SharedServers sharedServers = SharedServers.shared();
     private Gateway gateway;
     private URI branchUrl;
     private Shops shop;
@@ -58,13 +58,13 @@ class BookshopIT {
 
     @BeforeAll
     void start() {
-        site.createRole(ROLE);
+        sharedServers.createRole(ROLE);
         Deployment ofBranch = new Deployment(Host.STOCK, "/branch");
         gateway = new Gateway(List.of(ofBranch.url()));
         branchUrl = gateway.urls().getFirst();
-        branch = Shops.deployed("branch", site, ofBranch.settings(), branchUrl);
+        branch = Shops.deployed("branch", sharedServers, ofBranch.settings(), branchUrl);
         shop = Shops.deployed(
-                "shop", site, new Deployment(Host.SHOP, "/shop/").settings(ClientConfiguration.class), branchUrl);
+                "shop", sharedServers, new Deployment(Host.SHOP, "/shop/").settings(ClientConfiguration.class), branchUrl);
         checkout = shop.bean(Checkout.class);
         sales = shop.bean(Sales.class);
     }
@@ -77,8 +77,8 @@ class BookshopIT {
     }
 
     @AfterEach
-    void nothingStaysPrepared() {
-        await().atMost(LIMIT).until(() -> site.prepared().isEmpty());
+    void assertNothingPrepared() {
+        await().atMost(LIMIT).until(() -> sharedServers.prepared().isEmpty());
     }
 
     private static String book() {
@@ -98,16 +98,16 @@ class BookshopIT {
     }
 
     /** Asserts that the work leaves no rows if the transaction fails, and all expected rows if it commits. */
-    private void isAllOrNothing(Work work, String book, List<String> ofShop, List<String> ofBranch) throws Exception {
+    private void assertAtomic(Work work, String book, List<String> shopRows, List<String> ofBranch) throws Exception {
         buyAndFail(work);
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(shop.traces(book)).isEmpty();
         assertThat(branch.traces(book)).isEmpty();
 
         checkout.buy(work);
 
-        nothingStaysPrepared();
-        assertThat(shop.traces(book)).isEqualTo(ofShop);
+        assertNothingPrepared();
+        assertThat(shop.traces(book)).isEqualTo(shopRows);
         assertThat(branch.traces(book)).isEqualTo(ofBranch);
     }
 
@@ -134,25 +134,25 @@ class BookshopIT {
     void workerWithoutWebServerCommitsInAllDatabases() throws Exception {
         String book = book();
         try (Shops worker =
-                Shops.deployed("bookworker", site, Deployment.worker(ClientConfiguration.class), branchUrl)) {
+                Shops.deployed("bookworker", sharedServers, Deployment.worker(ClientConfiguration.class), branchUrl)) {
             worker.bean(Checkout.class).buy(() -> {
                 worker.bean(Sales.class).sell(book);
-                worker.bean(Branch.class).sell(book, Branch.With.FEIGN);
+                worker.bean(BranchStoreClient.class).sell(book, BranchStoreClient.ClientKind.FEIGN);
             });
 
             assertThat(worker.traces(book)).isEqualTo(SOLD_USUALLY);
         }
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(branch.traces(book)).isEqualTo(SOLD);
     }
 
     @Test
     void enlistsAllDatabasesOfAService() throws Exception {
         String book = book();
-        isAllOrNothing(
+        assertAtomic(
                 () -> {
                     sales.sell(book);
-                    sales.take(book);
+                    sales.writeToWarehouse(book);
                 },
                 book,
                 SOLD,
@@ -166,7 +166,7 @@ class BookshopIT {
         for (int i = 0; i < 30; i++) {
             checkout.buy(() -> {
                 sales.sell(first + "-" + soldOf(first, shop));
-                shop.bean(Branch.class).sell(first + "-" + soldOf(first, branch), Branch.With.REST_CLIENT);
+                shop.bean(BranchStoreClient.class).sell(first + "-" + soldOf(first, branch), BranchStoreClient.ClientKind.REST_CLIENT);
             });
         }
 
@@ -186,10 +186,10 @@ class BookshopIT {
     @Test
     void enlistsTheDatabaseOfEachTenant() throws Exception {
         String book = book();
-        isAllOrNothing(
+        assertAtomic(
                 () -> {
-                    Tenant.during("a", () -> sales.book(book));
-                    Tenant.during("b", () -> sales.book(book));
+                    Tenant.runAs("a", () -> sales.writeToTenant(book));
+                    Tenant.runAs("b", () -> sales.writeToTenant(book));
                 },
                 book,
                 List.of("tenant_a.receipt", "tenant_b.receipt"),
@@ -197,25 +197,25 @@ class BookshopIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Branch.With.class)
-    void propagatesTheTransactionWithEveryHttpClient(Branch.With client) throws Exception {
+    @EnumSource(BranchStoreClient.ClientKind.class)
+    void propagatesTheTransactionWithEveryHttpClient(BranchStoreClient.ClientKind client) throws Exception {
         String book = book();
-        Branch calls = shop.bean(Branch.class);
-        isAllOrNothing(() -> calls.sell(book, client), book, List.of(), SOLD);
+        BranchStoreClient calls = shop.bean(BranchStoreClient.class);
+        assertAtomic(() -> calls.sell(book, client), book, List.of(), SOLD);
     }
 
     @Test
     void enlistsEightConcurrentCalls() throws Exception {
         String book = book();
-        Branch calls = shop.bean(Branch.class);
+        BranchStoreClient calls = shop.bean(BranchStoreClient.class);
         Notices notices = shop.bean(Notices.class);
         List<String> eightfold = new ArrayList<>(Collections.nCopies(8, SOLD).stream()
                 .flatMap(List::stream)
                 .sorted()
                 .toList());
-        isAllOrNothing(
+        assertAtomic(
                 () -> CompletableFuture.allOf(IntStream.range(0, 8)
-                                .mapToObj(i -> notices.meanwhile(() -> calls.sell(book, Branch.With.REST_CLIENT)))
+                                .mapToObj(i -> notices.runAsync(() -> calls.sell(book, BranchStoreClient.ClientKind.REST_CLIENT)))
                                 .toArray(CompletableFuture<?>[]::new))
                         .join(),
                 book,
@@ -227,35 +227,35 @@ class BookshopIT {
     void enlistsWorkInAnAsyncMethod() throws Exception {
         String book = book();
         Notices notices = shop.bean(Notices.class);
-        isAllOrNothing(() -> notices.sellMeanwhile(book).join(), book, SOLD_USUALLY, List.of());
+        assertAtomic(() -> notices.sellAsync(book).join(), book, SOLD_USUALLY, List.of());
     }
 
     @Test
     void enlistsACalleeThatWorksInAnotherThread() throws Exception {
         String book = book();
-        Branch calls = shop.bean(Branch.class);
-        isAllOrNothing(() -> calls.sellLater(book), book, List.of(), SOLD_USUALLY);
+        BranchStoreClient calls = shop.bean(BranchStoreClient.class);
+        assertAtomic(() -> calls.sellAsync(book), book, List.of(), SOLD_USUALLY);
     }
 
     @Test
     void enlistsWritesOfADatabaseFunction() throws Exception {
         String book = book();
-        isAllOrNothing(() -> sales.sellThroughFunction(book), book, List.of("usual.receipt"), List.of());
+        assertAtomic(() -> sales.sellThroughFunction(book), book, List.of("usual.receipt"), List.of());
     }
 
     @Test
     void enlistsWorkUnderATenantRole() throws Exception {
         String book = book();
-        isAllOrNothing(() -> sales.sellAs(ROLE, book), book, List.of("usual.receipt"), List.of());
+        assertAtomic(() -> sales.sellAs(ROLE, book), book, List.of("usual.receipt"), List.of());
     }
 
     @Test
     void retriedCallTakesEffectOnce() throws Exception {
         String book = book();
 
-        checkout.buy(() -> shop.bean(Branch.class).sellAtSecondAttempt(book));
+        checkout.buy(() -> shop.bean(BranchStoreClient.class).sellAtSecondAttempt(book));
 
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(branch.traces(book)).isEqualTo(SOLD_USUALLY);
     }
 
@@ -264,14 +264,14 @@ class BookshopIT {
         String book = book();
         AtomicInteger attempts = new AtomicInteger();
 
-        checkout.buyPatiently(() -> {
+        checkout.buyWithRetry(() -> {
             sales.sell(book);
             if (attempts.incrementAndGet() == 1) {
                 failing();
             }
         });
 
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(shop.traces(book)).isEqualTo(SOLD_USUALLY);
     }
 
@@ -281,10 +281,10 @@ class BookshopIT {
 
         checkout.buy(() -> {
             sales.sell(book);
-            assertThatThrownBy(() -> shop.bean(Branch.class).sellInVain(book)).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(() -> shop.bean(BranchStoreClient.class).sellAndFail(book)).isInstanceOf(RuntimeException.class);
         });
 
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(shop.traces(book)).isEqualTo(SOLD_USUALLY);
         assertThat(branch.traces(book)).isEmpty();
     }
@@ -296,14 +296,14 @@ class BookshopIT {
         try {
             checkout.buy(() -> {
                 sales.sell(book);
-                shop.bean(Branch.class).sellAndFollow(book);
+                shop.bean(BranchStoreClient.class).sellAndRedirect(book);
             });
             committed = true;
         } catch (GlobalTransactionAbortedException | RestClientException refused) {
             committed = false;
         }
 
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(shop.traces(book)).isEqualTo(committed ? SOLD_USUALLY : List.of());
         assertThat(branch.traces(book)).isEqualTo(committed ? SOLD_USUALLY : List.of());
     }
@@ -312,14 +312,14 @@ class BookshopIT {
     void requiresNewLocalTransactionSurvivesGlobalRollback() {
         String book = book();
         String noted = book();
-        assertThatThrownBy(() -> checkout.buyInOne(() -> {
+        assertThatThrownBy(() -> checkout.buyInLocalTransaction(() -> {
                     sales.sell(book);
-                    sales.note(noted);
+                    sales.writeInNewTransaction(noted);
                     failing();
                 }))
                 .hasMessage("changed my mind");
 
-        nothingStaysPrepared();
+        assertNothingPrepared();
         assertThat(shop.traces(book)).isEmpty();
         assertThat(shop.traces(noted)).containsExactly("usual.receipt");
     }
@@ -331,16 +331,16 @@ class BookshopIT {
         checkout.buy(() -> sales.sell(book));
         buyAndFail(() -> sales.sell(other));
 
-        await().atMost(LIMIT).until(() -> shop.bean(Notices.class).heard().contains(book));
-        nothingStaysPrepared();
-        assertThat(shop.bean(Notices.class).heard()).doesNotContain(other);
+        await().atMost(LIMIT).until(() -> shop.bean(Notices.class).received().contains(book));
+        assertNothingPrepared();
+        assertThat(shop.bean(Notices.class).received()).doesNotContain(other);
     }
 
     @Test
     void cachedReadsDoNotAffectTheTransaction() throws Exception {
         String book = book();
         Notices notices = shop.bean(Notices.class);
-        isAllOrNothing(
+        assertAtomic(
                 () -> {
                     assertThat(notices.title(book)).endsWith(book);
                     sales.sell(book);

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.lines.Case;
 import dev.concordat.verification.lines.CaseController;
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -42,25 +42,25 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BootLinesIT {
 
-    private final Site site = Site.shared();
+    private final SharedServers sharedServers = SharedServers.shared();
     private final RestClient http = RestClient.builder()
             .requestFactory(new SimpleClientHttpRequestFactory())
             .build();
     private final Map<BootLine, URI> urls = new EnumMap<>(BootLine.class);
     private final Map<BootLine, ShopDatabases> databases = new EnumMap<>(BootLine.class);
     private final Map<BootLine, JavaProcess> processes = new EnumMap<>(BootLine.class);
-    private ProcessLeash leash;
+    private ProcessReaper leash;
 
     @BeforeAll
     void start() throws IOException {
         Path directory = Files.createTempDirectory("concordat-lines-");
-        leash = ProcessLeash.around(directory);
+        leash = ProcessReaper.start(directory);
         for (BootLine line : BootLine.values()) {
             String name = "shop" + line.version().replace(".", "");
-            databases.put(line, new ShopDatabases(name, site::createDatabase));
+            databases.put(line, new ShopDatabases(name, sharedServers::createDatabase));
             Map<String, String> settings = databases(line)
                     .settings(
-                            site,
+                            sharedServers,
                             "server.port=" + url(line).getPort(),
                             "bookshop.branch=" + url(line.callee()),
                             "concordat.propagation.hosts=127.0.0.1",
@@ -82,7 +82,7 @@ class BootLinesIT {
     @AfterAll
     void stop() {
         processes.values().forEach(JavaProcess::terminate);
-        processes.values().forEach(process -> process.awaitEnd(ServiceProcess.LIMIT));
+        processes.values().forEach(process -> process.awaitExit(ServiceProcess.LIMIT));
         leash.close();
     }
 
@@ -131,7 +131,7 @@ class BootLinesIT {
                 .uri(url(line) + "/cases/{name}/{book}/{ending}", work, book, ending)
                 .retrieve()
                 .body(String.class);
-        await().atMost(ServiceProcess.LIMIT).until(() -> site.prepared().isEmpty());
+        await().atMost(ServiceProcess.LIMIT).until(() -> sharedServers.prepared().isEmpty());
         return String.valueOf(response);
     }
 

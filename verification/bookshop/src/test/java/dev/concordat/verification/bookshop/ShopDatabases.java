@@ -1,6 +1,6 @@
 package dev.concordat.verification.bookshop;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ final class ShopDatabases {
     }
 
     /** Returns the properties of a shop on these databases, with further ones given as {@code name=value}. */
-    Map<String, String> settings(Site site, String... further) {
+    Map<String, String> settings(SharedServers sharedServers, String... extra) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("server.port", "0");
         settings.put("spring.main.banner-mode", "off");
@@ -40,8 +40,8 @@ final class ShopDatabases {
         settings.put("tenants.password", of("tenant_a").password());
         settings.put("tenants.pool-size", "4");
         settings.put("bookshop.branch", ClosedPort.URL);
-        settings.put("concordat.coordinator.urls", site.coordinator().toString());
-        for (String setting : further) {
+        settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
+        for (String setting : extra) {
             int equals = setting.indexOf('=');
             settings.put(setting.substring(0, equals), setting.substring(equals + 1));
         }
@@ -51,7 +51,7 @@ final class ShopDatabases {
 
     private static Database created(Function<String, Database> server, String name) {
         Database database = server.apply(name);
-        Site.execute(
+        SharedServers.execute(
                 database,
                 "create table sale (id bigint generated always as identity primary key, book text)",
                 "create table receipt (book text)",
@@ -71,17 +71,17 @@ final class ShopDatabases {
 
     /** Returns the books of all receipts in the given database. */
     List<String> receipts(String store) {
-        return Site.query(of(store), "select book from receipt order by book");
+        return SharedServers.query(of(store), "select book from receipt order by book");
     }
 
     List<String> sales() {
-        return Site.query(of("usual"), "select book from sale order by book");
+        return SharedServers.query(of("usual"), "select book from sale order by book");
     }
 
     /** Returns {@code database.table} for each row of the book, across all databases. */
     List<String> traces(String book) {
         return databases.entrySet().stream()
-                .flatMap(entry -> Site.query(
+                .flatMap(entry -> SharedServers.query(
                                 entry.getValue(),
                                 "select 'sale' from sale where book = '" + book + "' union all"
                                         + " select 'receipt' from receipt where book = '" + book + "'")

@@ -1,7 +1,7 @@
 package dev.concordat.verification.bookshop;
 
 import dev.concordat.verification.site.Deployment;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.net.URI;
 import java.util.List;
@@ -20,16 +20,16 @@ final class Shops implements AutoCloseable {
     /**
      * Starts a shop with databases on the site's server.
      *
-     * @param further additional properties, as {@code name=value}
+     * @param extra additional properties, as {@code name=value}
      */
-    Shops(String name, Site site, String... further) {
-        this(name, site, site::createDatabase, further);
+    Shops(String name, SharedServers sharedServers, String... extra) {
+        this(name, sharedServers, sharedServers::createDatabase, extra);
     }
 
     /** Starts a shop with databases that the given function creates by name. */
-    Shops(String name, Site site, Function<String, Database> server, String... further) {
+    Shops(String name, SharedServers sharedServers, Function<String, Database> server, String... extra) {
         databases = new ShopDatabases(name, server);
-        Map<String, String> settings = databases.settings(site, further);
+        Map<String, String> settings = databases.settings(sharedServers, extra);
         context = new SpringApplicationBuilder(BookshopApplication.class)
                 .run(settings.entrySet().stream()
                         .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
@@ -37,11 +37,11 @@ final class Shops implements AutoCloseable {
     }
 
     /** Starts a shop with the settings of a {@link Deployment}. */
-    static Shops deployed(String name, Site site, Map<String, String> deployment, URI branch) {
+    static Shops deployed(String name, SharedServers sharedServers, Map<String, String> deployment, URI branch) {
         Stream<String> settings = deployment.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue());
         return new Shops(
                 name,
-                site,
+                sharedServers,
                 Stream.concat(settings, Stream.of("bookshop.branch=" + branch)).toArray(String[]::new));
     }
 

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.verification.desk.Desk;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -39,23 +39,23 @@ class ClinicIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final Site site = Site.shared();
-    private Practice clinic;
-    private Practice pharmacy;
+    private final SharedServers sharedServers = SharedServers.shared();
+    private RunningClinic clinic;
+    private RunningClinic pharmacy;
     private ConfigurableApplicationContext desk;
     private Desk.Visits visits;
     private RestClient http;
 
     @BeforeAll
     void start() {
-        clinic = new Practice("clinic", site);
-        pharmacy = new Practice("pharmacy", site);
+        clinic = new RunningClinic("clinic", sharedServers);
+        pharmacy = new RunningClinic("pharmacy", sharedServers);
         desk = new SpringApplicationBuilder(Desk.class)
                 .run(
                         "--server.port=0",
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=desk",
-                        "--concordat.coordinator.urls=" + site.coordinator());
+                        "--concordat.coordinator.urls=" + sharedServers.coordinator());
         visits = desk.getBean(Desk.Visits.class);
         http = desk.getBean(RestClient.class);
     }
@@ -68,9 +68,9 @@ class ClinicIT {
     }
 
     @AfterEach
-    void nothingStaysOpen() {
+    void assertNothingOpen() {
         await().atMost(LIMIT).untilAsserted(() -> {
-            assertThat(site.prepared()).isEmpty();
+            assertThat(sharedServers.prepared()).isEmpty();
             assertThat(clinic.held()).isEmpty();
             assertThat(pharmacy.held()).isEmpty();
         });
@@ -78,7 +78,7 @@ class ClinicIT {
         pharmacy.clear();
     }
 
-    private long create(Practice at, String way, String name) {
+    private long create(RunningClinic at, String way, String name) {
         Long id = http.post()
                 .uri(at.next() + "/" + way + "/owners")
                 .body(name)
@@ -87,7 +87,7 @@ class ClinicIT {
         return id == null ? 0 : id;
     }
 
-    private void addPet(Practice at, String way, long owner, String name) {
+    private void addPet(RunningClinic at, String way, long owner, String name) {
         http.post()
                 .uri(at.next() + "/" + way + "/owners/" + owner + "/pets")
                 .body(name)
@@ -95,7 +95,7 @@ class ClinicIT {
                 .toBodilessEntity();
     }
 
-    private List<String> read(Practice at, String way, long owner) {
+    private List<String> read(RunningClinic at, String way, long owner) {
         List<String> found = http.get()
                 .uri(at.next() + "/" + way + "/owners/" + owner)
                 .retrieve()
@@ -103,7 +103,7 @@ class ClinicIT {
         return found == null ? List.of() : found;
     }
 
-    private void rename(Practice at, String way, long owner, String name) {
+    private void rename(RunningClinic at, String way, long owner, String name) {
         http.put()
                 .uri(at.next() + "/" + way + "/owners/" + owner)
                 .body(name)
@@ -111,7 +111,7 @@ class ClinicIT {
                 .toBodilessEntity();
     }
 
-    private void visit(Practice at, String way) {
+    private void visit(RunningClinic at, String way) {
         long owner = create(at, way, "Ada");
         addPet(at, way, owner, "Rex");
         assertThat(read(at, way, owner)).containsExactly("Ada", "Rex");
@@ -144,10 +144,10 @@ class ClinicIT {
                 }))
                 .hasMessage("changed my mind");
 
-        nothingIsThere();
+        assertNoRows();
     }
 
-    private void nothingIsThere() {
+    private void assertNoRows() {
         await().atMost(LIMIT).untilAsserted(() -> {
             assertThat(clinic.held()).isEmpty();
             assertThat(pharmacy.held()).isEmpty();
@@ -216,7 +216,7 @@ class ClinicIT {
             instance.destroyForcibly();
         }
 
-        nothingIsThere();
+        assertNoRows();
     }
 
     private int status(String address) {

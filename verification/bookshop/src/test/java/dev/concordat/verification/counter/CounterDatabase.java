@@ -2,7 +2,7 @@ package dev.concordat.verification.counter;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,8 +14,8 @@ import java.util.List;
 record CounterDatabase(Database database) {
 
     static CounterDatabase create(String name) {
-        Database database = Site.shared().createDatabase(name);
-        Site.execute(database, Counter.SCHEMA);
+        Database database = SharedServers.shared().createDatabase(name);
+        SharedServers.execute(database, Counter.SCHEMA);
         return new CounterDatabase(database);
     }
 
@@ -25,11 +25,11 @@ record CounterDatabase(Database database) {
 
     /** The committed value. */
     int value() {
-        return Integer.parseInt(Site.query(database, Counter.VALUE).getFirst());
+        return Integer.parseInt(SharedServers.query(database, Counter.VALUE).getFirst());
     }
 
     List<String> prepared() {
-        return Site.query(database, "select gid from pg_prepared_xacts where database = current_database()");
+        return SharedServers.query(database, "select gid from pg_prepared_xacts where database = current_database()");
     }
 
     /** Blocks increments until the returned connection is rolled back or closed. */
@@ -47,6 +47,6 @@ record CounterDatabase(Database database) {
         String blocked = "select pid from pg_stat_activity where datname = current_database()"
                 + " and wait_event_type = 'Lock' and query like 'update counter%'";
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> !Site.query(database, blocked).isEmpty());
+                .until(() -> !SharedServers.query(database, blocked).isEmpty());
     }
 }

@@ -3,9 +3,9 @@ package dev.concordat.verification.counter;
 import dev.concordat.verification.site.SecurityConfiguration;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -33,7 +33,7 @@ final class CounterServices implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Path directory = temporaryDirectory();
-    private final ProcessLeash leash = ProcessLeash.around(directory);
+    private final ProcessReaper leash = ProcessReaper.start(directory);
     private final Path jar;
 
     /** Uses the starter of this build. */
@@ -53,16 +53,16 @@ final class CounterServices implements AutoCloseable {
     /**
      * Starts an instance without waiting.
      *
-     * @param further properties, which override the defaults
+     * @param extra properties, which override the defaults
      */
-    JavaProcess start(CounterDatabase counter, URI url, Map<String, String> further) {
+    JavaProcess start(CounterDatabase counter, URI url, Map<String, String> extra) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", counter.participant());
         settings.put("spring.datasource.url", counter.database().url());
         settings.put("spring.datasource.username", counter.database().user());
         settings.put("spring.datasource.password", counter.database().password());
-        settings.put("concordat.coordinator.urls", Site.shared().coordinator().toString());
-        settings.putAll(further);
+        settings.put("concordat.coordinator.urls", SharedServers.shared().coordinator().toString());
+        settings.putAll(extra);
         return ServiceProcess.start(counter.participant(), jar, List.of(), settings, url, leash);
     }
 

@@ -7,11 +7,11 @@ import dev.concordat.verification.site.Deployment;
 import dev.concordat.verification.site.Gateway;
 import dev.concordat.verification.site.Host;
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class LoadBalancedCoordinatorsIT {
     @Test
     void conversationsCommitThroughNginxAcrossALeaderKill() throws Exception {
         Path data = Files.createTempDirectory("concordat-balanced-");
-        try (ProcessLeash leash = ProcessLeash.around(data);
+        try (ProcessReaper leash = ProcessReaper.start(data);
                 CounterServices services = new CounterServices()) {
             List<JavaProcess> nodes = startCoordinators(data, leash);
             try (Gateway gateway =
@@ -91,7 +91,7 @@ class LoadBalancedCoordinatorsIT {
         }
     }
 
-    private List<JavaProcess> startCoordinators(Path data, ProcessLeash leash) throws IOException {
+    private List<JavaProcess> startCoordinators(Path data, ProcessReaper leash) throws IOException {
         Path tokens = Files.write(
                 data.resolve("tokens"),
                 List.of(
@@ -114,7 +114,7 @@ class LoadBalancedCoordinatorsIT {
         return name + " " + roles + " " + TOKEN + name;
     }
 
-    private static JavaProcess coordinator(String node, String members, Path tokens, ProcessLeash leash) {
+    private static JavaProcess coordinator(String node, String members, Path tokens, ProcessReaper leash) {
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
         List<String> arguments = List.of(
                 "--server.port=" + url.getPort(),
@@ -123,7 +123,7 @@ class LoadBalancedCoordinatorsIT {
                 "--concordat.security.token-file=" + tokens,
                 "--concordat.data-dir=" + tokens.resolveSibling(node));
         return new JavaProcess(
-                Site.coordinator(node, arguments, url), Path.of("target/site-logs/balanced-" + node + ".log"), leash);
+                SharedServers.coordinator(node, arguments, url), Path.of("target/site-logs/balanced-" + node + ".log"), leash);
     }
 
     private static JavaProcess start(

@@ -3,7 +3,7 @@ package dev.concordat.verification.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ record Release(Path directory) {
         Files.createDirectories(LOG.getParent());
         Path source = Files.createTempDirectory("concordat-release-");
         String archive = source.resolve("source.tar").toString();
-        try (ProcessLeash leash = ProcessLeash.around(source)) {
+        try (ProcessReaper leash = ProcessReaper.start(source)) {
             assumeTrue(
                     Files.exists(REPOSITORY.resolve(".git"))
                             && run(REPOSITORY, List.of("git", "archive", "-o", archive, commit), leash),
@@ -95,7 +95,7 @@ record Release(Path directory) {
         return command;
     }
 
-    private static boolean run(Path directory, List<String> command, ProcessLeash leash)
+    private static boolean run(Path directory, List<String> command, ProcessReaper leash)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -104,7 +104,7 @@ record Release(Path directory) {
         // Set by the Maven that runs this test, and would point the other one at this checkout.
         builder.environment().keySet().removeAll(List.of("MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
         Process process = builder.start();
-        leash.hold(process);
+        leash.register(process);
         return process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
     }
 }

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class ReleasedVersionsIT {
     @ParameterizedTest
     @MethodSource("releases")
     void releasedStarterWorksWithThisCoordinator(String commit) throws Exception {
-        assertBothStartersWork(commit, Site.shared().coordinator(), "upgraded");
+        assertBothStartersWork(commit, SharedServers.shared().coordinator(), "upgraded");
     }
 
     @ParameterizedTest
@@ -59,7 +59,7 @@ class ReleasedVersionsIT {
                 "server.port", String.valueOf(url.getPort()),
                 "concordat.raft.address", "127.0.0.1:" + Ports.free(),
                 "concordat.data-dir", data.resolve("log").toString());
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
             ServiceProcess.awaitReady(
                     ServiceProcess.start("coordinator-" + commit, jar, List.of(), settings, url, leash));
 
@@ -72,10 +72,10 @@ class ReleasedVersionsIT {
     @Tag("exhaustive")
     void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String commit, @TempDir Path data)
             throws Exception {
-        try (ProcessLeash leash = ProcessLeash.around(data);
+        try (ProcessReaper leash = ProcessReaper.start(data);
                 CounterServices released = new CounterServices(Release.of(commit));
                 CounterServices current = new CounterServices()) {
-            URI usual = Site.shared().coordinator();
+            URI usual = SharedServers.shared().coordinator();
             JavaProcess b = SingleNodeCluster.start("b", data, leash);
             List<CounterDatabase> counters = Stream.of("b", "middle", "default")
                     .map(role -> CounterDatabase.create("chain_" + commit + "_" + role))
@@ -105,14 +105,14 @@ class ReleasedVersionsIT {
                     .isEqualTo(500);
             awaitValue(counters, 1);
             await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                            Site.statuses(b.url(), counters.get(0).participant()))
+                            SharedServers.statuses(b.url(), counters.get(0).participant()))
                     .containsExactly("aborted"));
-            assertThat(Site.statuses(b.url(), counters.get(1).participant())).isEmpty();
+            assertThat(SharedServers.statuses(b.url(), counters.get(1).participant())).isEmpty();
 
             assertThat(current.call(choosesB, "/conversation", choosesDefault).get())
                     .isEqualTo(200);
             awaitValue(List.of(counters.get(0), counters.get(2)), 2);
-            assertThat(Site.query(
+            assertThat(SharedServers.query(
                             counters.get(2).database(),
                             "select coordinator from concordat_fence where kind = 'work' order by transaction_id"))
                     .containsExactly("concordat", "b");
@@ -143,7 +143,7 @@ class ReleasedVersionsIT {
                 }
             }
             for (CounterDatabase counter : counters) {
-                await().atMost(LIMIT).untilAsserted(() -> assertThat(Site.statuses(coordinator, counter.participant()))
+                await().atMost(LIMIT).untilAsserted(() -> assertThat(SharedServers.statuses(coordinator, counter.participant()))
                         .containsOnly("committed", "aborted"));
             }
         }
@@ -155,9 +155,9 @@ class ReleasedVersionsIT {
     }
 
     private static JavaProcess start(
-            CounterServices services, CounterDatabase counter, URI coordinator, Map<String, String> further) {
+            CounterServices services, CounterDatabase counter, URI coordinator, Map<String, String> extra) {
         int port = Ports.free();
-        Map<String, String> settings = new LinkedHashMap<>(further);
+        Map<String, String> settings = new LinkedHashMap<>(extra);
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", String.valueOf(port));
         settings.put("concordat.coordinator.urls", coordinator.toString());

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.verification.site.Deployment;
 import dev.concordat.verification.site.Host;
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
 import java.net.URI;
 import java.sql.Connection;
@@ -33,7 +33,7 @@ class ServiceLifecycleIT {
         settings.put(CounterApplication.IN_RUNNER, "3");
 
         JavaProcess job = services.start(counter, URI.create("none:job"), settings);
-        job.awaitEnd(ServiceProcess.LIMIT);
+        job.awaitExit(ServiceProcess.LIMIT);
 
         assertThat(job.exitCode()).hasValue(0);
         assertCompleted(counter, 3);
@@ -72,7 +72,7 @@ class ServiceLifecycleIT {
         }
 
         assertThat(status.get()).isEqualTo(200);
-        both.forEach(process -> process.awaitEnd(ServiceProcess.LIMIT));
+        both.forEach(process -> process.awaitExit(ServiceProcess.LIMIT));
         assertCompleted(shopCounter, 1);
         assertCompleted(stockCounter, 1);
     }
@@ -90,7 +90,7 @@ class ServiceLifecycleIT {
         assertThat(counter.prepared()).isEmpty();
         assertThat(counter.value()).isEqualTo(transactions);
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(Site.statuses(Site.shared().coordinator(), counter.participant()))
+                .untilAsserted(() -> assertThat(SharedServers.statuses(SharedServers.shared().coordinator(), counter.participant()))
                         .isEqualTo(Collections.nCopies(transactions, "committed")));
     }
 }

@@ -2,9 +2,9 @@ package dev.concordat.verification.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -18,12 +18,12 @@ class SplitClusterIT {
 
     private static final String CONFIGURATION = "dev.concordat.participant.autoconfigure.ConcordatAutoConfiguration";
 
-    private final URI shared = Site.shared().coordinator();
+    private final URI shared = SharedServers.shared().coordinator();
 
     @Test
     void startupFailsIfEachNodeIsAClusterOfItsOwn(@TempDir Path data) {
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
-            JavaProcess other = Site.loneCoordinator("second-cluster", data, leash);
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
+            JavaProcess other = SharedServers.loneCoordinator("second-cluster", data, leash);
             other.start();
             other.awaitReady();
 

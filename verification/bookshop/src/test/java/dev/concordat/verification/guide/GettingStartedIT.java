@@ -2,7 +2,7 @@ package dev.concordat.verification.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.io.StringReader;
@@ -62,24 +62,24 @@ class GettingStartedIT {
                                 source.toString()))
                 .isZero();
 
-        Site site = Site.shared();
+        SharedServers sharedServers = SharedServers.shared();
         try (URLClassLoader classes = new URLClassLoader(
                         new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
-                ConfigurableApplicationContext south = bank("south", UNUSED_PORT, classes, settings, site);
-                ConfigurableApplicationContext north = bank("north", port(south), classes, settings, site)) {
+                ConfigurableApplicationContext south = bank("south", UNUSED_PORT, classes, settings, sharedServers);
+                ConfigurableApplicationContext north = bank("north", port(south), classes, settings, sharedServers)) {
             List<String> blocks = PAGE.commands("4. Send money");
             assertThat(blocks).hasSize(2);
             assertThat(typed(blocks.getFirst(), north, south)).endsWith("70130");
             assertThat(typed(blocks.getLast(), north, south)).contains("500").endsWith("70130");
         }
-        assertThat(site.prepared()).isEmpty();
+        assertThat(sharedServers.prepared()).isEmpty();
     }
 
     /** Starts a bank as the guide does, except for the addresses. */
     private static ConfigurableApplicationContext bank(
-            String name, String otherPort, ClassLoader classes, Path settings, Site site)
+            String name, String otherPort, ClassLoader classes, Path settings, SharedServers sharedServers)
             throws ClassNotFoundException {
-        Database database = site.createDatabase("guide_" + name);
+        Database database = sharedServers.createDatabase("guide_" + name);
         return new SpringApplicationBuilder(classes.loadClass("bank.Bank"))
                 .resourceLoader(new DefaultResourceLoader(classes))
                 .run(
@@ -90,7 +90,7 @@ class GettingStartedIT {
                         "--spring.datasource.url=" + database.url(),
                         "--spring.datasource.username=" + database.user(),
                         "--spring.datasource.password=" + database.password(),
-                        "--concordat.coordinator.urls=" + site.coordinator());
+                        "--concordat.coordinator.urls=" + sharedServers.coordinator());
     }
 
     /** Runs the commands and returns their output. */
@@ -101,9 +101,9 @@ class GettingStartedIT {
         Process shell = new ProcessBuilder("bash", "-c", here)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(shell.waitFor()).isZero();
-        return said;
+        return output;
     }
 
     private static String port(ConfigurableApplicationContext bank) {

@@ -1,6 +1,6 @@
 package dev.concordat.verification.lines;
 
-import dev.concordat.verification.bookshop.Branch;
+import dev.concordat.verification.bookshop.BranchStoreClient;
 import dev.concordat.verification.bookshop.Notices;
 import dev.concordat.verification.bookshop.Sales;
 import dev.concordat.verification.bookshop.Tenant;
@@ -13,29 +13,29 @@ import java.util.function.BiConsumer;
 public enum Case {
     SEVERAL_DATABASES(Rows.ALL, Rows.NONE, (shop, book) -> {
         shop.sales().sell(book);
-        shop.sales().take(book);
+        shop.sales().writeToWarehouse(book);
     }),
     TENANTS(List.of("tenant_a.receipt", "tenant_b.receipt"), Rows.NONE, (shop, book) -> {
-        Tenant.during("a", () -> shop.sales().book(book));
-        Tenant.during("b", () -> shop.sales().book(book));
+        Tenant.runAs("a", () -> shop.sales().writeToTenant(book));
+        Tenant.runAs("b", () -> shop.sales().writeToTenant(book));
     }),
-    REST_CLIENT(Branch.With.REST_CLIENT),
-    REST_TEMPLATE(Branch.With.REST_TEMPLATE),
-    WEB_CLIENT(Branch.With.WEB_CLIENT),
-    HTTP_INTERFACE(Branch.With.HTTP_INTERFACE),
-    FEIGN(Branch.With.FEIGN),
+    REST_CLIENT(BranchStoreClient.ClientKind.REST_CLIENT),
+    REST_TEMPLATE(BranchStoreClient.ClientKind.REST_TEMPLATE),
+    WEB_CLIENT(BranchStoreClient.ClientKind.WEB_CLIENT),
+    HTTP_INTERFACE(BranchStoreClient.ClientKind.HTTP_INTERFACE),
+    FEIGN(BranchStoreClient.ClientKind.FEIGN),
     ASYNC_METHOD(Rows.USUAL, Rows.NONE, (shop, book) -> shop.notices()
-            .sellMeanwhile(book)
+            .sellAsync(book)
             .join()),
-    ASYNC_CALLEE(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellLater(book)),
-    REDIRECT(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellAndFollow(book)),
+    ASYNC_CALLEE(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellAsync(book)),
+    REDIRECT(Rows.NONE, Rows.USUAL, (shop, book) -> shop.branch().sellAndRedirect(book)),
     FAILED_CALL(Rows.USUAL, Rows.NONE, Case::sellDespiteAFailedCall);
 
     private final List<String> callerRows;
     private final List<String> calleeRows;
     private final BiConsumer<Shop, String> work;
 
-    Case(Branch.With client) {
+    Case(BranchStoreClient.ClientKind client) {
         this(Rows.USUAL, Rows.ALL, (shop, book) -> {
             shop.sales().sell(book);
             shop.branch().sell(book, client);
@@ -63,14 +63,14 @@ public enum Case {
     private static void sellDespiteAFailedCall(Shop shop, String book) {
         shop.sales().sell(book);
         try {
-            shop.branch().sellInVain(book);
+            shop.branch().sellAndFail(book);
         } catch (FeignException.Conflict outOfStock) {
             return;
         }
         throw new AssertionError("The call did not fail");
     }
 
-    record Shop(Sales sales, Branch branch, Notices notices) {}
+    record Shop(Sales sales, BranchStoreClient branch, Notices notices) {}
 
     private static final class Rows {
         static final List<String> NONE = List.of();

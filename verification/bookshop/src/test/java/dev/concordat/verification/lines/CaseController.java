@@ -1,6 +1,6 @@
 package dev.concordat.verification.lines;
 
-import dev.concordat.verification.bookshop.Branch;
+import dev.concordat.verification.bookshop.BranchStoreClient;
 import dev.concordat.verification.bookshop.Checkout;
 import dev.concordat.verification.bookshop.Notices;
 import dev.concordat.verification.bookshop.Sales;
@@ -21,9 +21,9 @@ public class CaseController {
     private final ApplicationAvailability availability;
 
     CaseController(
-            Checkout checkout, Sales sales, Branch branch, Notices notices, ApplicationAvailability availability) {
+            Checkout checkout, Sales sales, BranchStoreClient branchStoreClient, Notices notices, ApplicationAvailability availability) {
         this.checkout = checkout;
-        this.shop = new Case.Shop(sales, branch, notices);
+        this.shop = new Case.Shop(sales, branchStoreClient, notices);
         this.availability = availability;
     }
 
@@ -34,7 +34,7 @@ public class CaseController {
 
     @GetMapping("/cases/events")
     String events() {
-        return String.join(" ", shop.notices().heard());
+        return String.join(" ", shop.notices().received());
     }
 
     @PostMapping("/cases/{name}/{book}/commit")

@@ -8,13 +8,13 @@ import dev.concordat.participant.GlobalDeadlockException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
@@ -68,9 +68,9 @@ class DeadlockClustersIT {
     @Test
     @Tag("long")
     void cycleAcrossTwoClustersCostsItsYoungestInEitherCluster(@TempDir Path data) throws Exception {
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess b = SingleNodeCluster.start("b", data, leash);
-            URI home = Site.shared().coordinator();
+            URI home = SharedServers.shared().coordinator();
             b.awaitReady();
             Map<String, String> settings = Map.of(
                     "concordat.coordinator.clusters.b.urls",
@@ -109,7 +109,7 @@ class DeadlockClustersIT {
     @Test
     @Tag("exhaustive")
     void nextLeaderBreaksTheCycleThatWaitedWhenItsPredecessorDied(@TempDir Path data) throws Exception {
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
             List<JavaProcess> nodes = threeNodes(data, leash);
             String urls = nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(","));
             Cluster cluster = new Cluster(nodes);
@@ -150,7 +150,7 @@ class DeadlockClustersIT {
         await().atMost(LIMIT).until(() -> ledgers.balance(0, account) == 1 && ledgers.balance(1, account) == 1);
     }
 
-    private static List<JavaProcess> threeNodes(Path data, ProcessLeash leash) {
+    private static List<JavaProcess> threeNodes(Path data, ProcessReaper leash) {
         Path logs = Path.of("target/site-logs");
         Path repository = Path.of(System.getProperty("test.repository", "../.."));
         Commands commands = new Commands(new StackPlan(repository, logs, StackPorts.free(3)), data, UnpackedJar::of);

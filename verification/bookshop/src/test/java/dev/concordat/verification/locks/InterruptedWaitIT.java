@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class InterruptedWaitIT {
     @Test
     void cancelledWaiterDoesNotKeepTheLock(Ledgers ledgers) throws InterruptedException {
         DistributedLocks locks = ledgers.bean(0, DistributedLocks.class);
-        RestClient http = RestClient.create(Site.shared().coordinator() + "/v1/locks/" + NAME);
+        RestClient http = RestClient.create(SharedServers.shared().coordinator() + "/v1/locks/" + NAME);
         for (int round = 0; round < 3; round++) {
             TimedLock held = locks.tryAcquire(NAME, TTL, WAIT).orElseThrow();
             Future<?> waiter = ledgers.threads.submit(() -> {

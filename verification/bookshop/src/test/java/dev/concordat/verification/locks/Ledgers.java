@@ -3,7 +3,7 @@ package dev.concordat.verification.locks;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.verification.resources.Applications;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +27,9 @@ final class Ledgers implements AutoCloseable {
     private final AtomicInteger accounts = new AtomicInteger();
 
     /** Starts the services {@code name-0}, {@code name-1} and so on. */
-    Ledgers(String name, int count, Map<String, String> further) {
+    Ledgers(String name, int count, Map<String, String> extra) {
         this.services = IntStream.range(0, count)
-                .mapToObj(number -> start(name, number, further))
+                .mapToObj(number -> start(name, number, extra))
                 .toList();
     }
 
@@ -49,9 +49,9 @@ final class Ledgers implements AutoCloseable {
         }
     }
 
-    private static ConfigurableApplicationContext start(String name, int number, Map<String, String> further) {
-        Database database = Site.shared().createDatabase(name + "_" + number);
-        Site.execute(database, Ledger.SCHEMA);
+    private static ConfigurableApplicationContext start(String name, int number, Map<String, String> extra) {
+        Database database = SharedServers.shared().createDatabase(name + "_" + number);
+        SharedServers.execute(database, Ledger.SCHEMA);
         Map<String, String> settings = Applications.settings(name + "-" + number, database);
         settings.put("spring.main.web-application-type", "servlet");
         settings.put("server.address", "127.0.0.1");
@@ -63,7 +63,7 @@ final class Ledgers implements AutoCloseable {
         settings.put("concordat.participant.lock-timeout", "1m");
         settings.put("concordat.locks.max-wait", "1m");
         settings.put("concordat.timeout", "2m");
-        settings.putAll(further);
+        settings.putAll(extra);
         return Applications.start(settings, Ledger.class, LockedCounter.class);
     }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ConcurrentModificationException;
@@ -48,7 +48,7 @@ class LockAdaptersIT {
 
     /** Ends a lock without its holder's knowledge. */
     private static void revoke(String name) {
-        String url = Site.shared().coordinator() + "/v1/locks/" + name;
+        String url = SharedServers.shared().coordinator() + "/v1/locks/" + name;
         RestClient http = RestClient.create();
         Object token = Objects.requireNonNull(http.get().uri(url).retrieve().body(Map.class))
                 .get("token");
@@ -84,7 +84,7 @@ class LockAdaptersIT {
                     ledgers.threads.submit(() -> others.tryAcquire("leader", MINUTE, MINUTE));
             await().untilAsserted(() -> assertThat(RestClient.create()
                             .get()
-                            .uri(Site.shared().coordinator() + "/v1/locks/leader")
+                            .uri(SharedServers.shared().coordinator() + "/v1/locks/leader")
                             .retrieve()
                             .body(String.class))
                     .contains("ledger-1:"));

@@ -8,7 +8,7 @@ import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.verification.resources.Applications;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +28,7 @@ class LockedHandlersIT {
 
     @AutoClose
     private final ConfigurableApplicationContext service = Applications.start(
-            Applications.settings("locked-handlers", Site.shared().createDatabase("locked_handlers")), Stock.class);
+            Applications.settings("locked-handlers", SharedServers.shared().createDatabase("locked_handlers")), Stock.class);
 
     private final Stock stock = service.getBean(Stock.class);
     private final GlobalTransactionTemplate template = service.getBean(GlobalTransactionTemplate.class);

@@ -9,7 +9,7 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,7 +121,7 @@ class LockedTccIT {
     }
 
     private static void postToTransaction(String operation, String body) {
-        RestClient.create(Site.shared().coordinator())
+        RestClient.create(SharedServers.shared().coordinator())
                 .post()
                 .uri(
                         "/v1/transactions/{id}/" + operation,

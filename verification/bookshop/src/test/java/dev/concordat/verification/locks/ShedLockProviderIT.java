@@ -2,7 +2,7 @@ package dev.concordat.verification.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.util.Map;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -19,7 +19,7 @@ import org.springframework.web.client.RestClient;
 class ShedLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest {
 
     private final Ledgers ledgers;
-    private final RestClient coordinator = RestClient.create(Site.shared().coordinator());
+    private final RestClient coordinator = RestClient.create(SharedServers.shared().coordinator());
 
     ShedLockProviderIT(Ledgers ledgers) {
         this.ledgers = ledgers;

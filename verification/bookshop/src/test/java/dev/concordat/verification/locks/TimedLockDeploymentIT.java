@@ -11,7 +11,7 @@ import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Nginx;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class TimedLockDeploymentIT {
                 deployed-0  client,participant  token-for-tests-of-deployed-0
                 deployed-1  participant         token-for-tests-of-deployed-1
                 """);
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess a = SingleNodeCluster.start("a", data, leash, tokens);
             JavaProcess b = SingleNodeCluster.start("b", data, leash, tokens);
             a.awaitReady();

@@ -4,10 +4,10 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.History.View;
-import dev.concordat.verification.probe.Step.Answer;
-import dev.concordat.verification.probe.Step.Border;
+import dev.concordat.verification.probe.Step.Response;
+import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.End;
-import dev.concordat.verification.probe.Step.Means;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.springframework.transaction.TransactionStatus;
 class Interpreter {
 
     private final Service self;
-    private final Locals locals;
+    private final LocalTransactionRunner localTransactionRunner;
     private final Writes writes;
     private final Clients clients;
     private final WorkerThreads threads;
@@ -38,7 +38,7 @@ class Interpreter {
 
     Interpreter(
             @Value("${spring.application.name}") String name,
-            Locals locals,
+            LocalTransactionRunner localTransactionRunner,
             Writes writes,
             Clients clients,
             WorkerThreads threads,
@@ -46,7 +46,7 @@ class Interpreter {
             Scopes scopes,
             ObjectProvider<TicketDriver> tickets) {
         this.self = Service.valueOf(name.toUpperCase(Locale.ROOT));
-        this.locals = locals;
+        this.localTransactionRunner = localTransactionRunner;
         this.writes = writes;
         this.clients = clients;
         this.threads = threads;
@@ -56,8 +56,8 @@ class Interpreter {
     }
 
     /** Runs the whole plan as its initiator. */
-    void run(Plan plan, Notes notes) {
-        global(null, scopeOf(plan), plan.steps(), plan.end() == End.THROW, notes);
+    void run(Plan plan, RunRecorder runRecorder) {
+        global(null, scopeOf(plan), plan.steps(), plan.end() == End.THROW, runRecorder);
     }
 
     private Consumer<Runnable> scopeOf(Plan plan) {
@@ -68,110 +68,110 @@ class Interpreter {
     }
 
     private @Nullable RuntimeException global(
-            @Nullable Unit parent, Consumer<Runnable> scope, List<Step> steps, boolean fails, Notes notes) {
-        Unit unit = notes.open(parent, Unit.Kind.GLOBAL, "global");
+            @Nullable Unit parent, Consumer<Runnable> scope, List<Step> steps, boolean fails, RunRecorder runRecorder) {
+        Unit unit = runRecorder.open(parent, Unit.Kind.GLOBAL, "global");
         AtomicReference<String> id = new AtomicReference<>("");
         try {
             scope.accept(() -> {
                 id.set(GlobalTransactionContext.current().orElseThrow().id().toString());
-                notes.scope(unit, id.get(), View.UNKNOWN);
-                run(steps, unit, notes);
-                notes.reached(Moment.WORK_DONE);
+                runRecorder.scope(unit, id.get(), View.UNKNOWN);
+                run(steps, unit, runRecorder);
+                runRecorder.reached(KillPoint.WORK_DONE);
                 if (fails) {
                     throw new PlannedException("end of the global transaction");
                 }
             });
-            notes.ended(unit);
-            notes.scope(unit, id.get(), View.RETURNED);
+            runRecorder.ended(unit);
+            runRecorder.scope(unit, id.get(), View.RETURNED);
             return null;
         } catch (RuntimeException e) {
-            notes.failed(unit, e);
-            notes.scope(unit, id.get(), e instanceof UnknownOutcomeException ? View.UNKNOWN : View.FAILED);
+            runRecorder.failed(unit, e);
+            runRecorder.scope(unit, id.get(), e instanceof UnknownOutcomeException ? View.UNKNOWN : View.FAILED);
             return e;
         }
     }
 
-    void run(List<Step> steps, Unit unit, Notes notes) {
-        steps.forEach(step -> run(step, unit, notes));
+    void run(List<Step> steps, Unit unit, RunRecorder runRecorder) {
+        steps.forEach(step -> run(step, unit, runRecorder));
     }
 
-    private void run(Step step, Unit unit, Notes notes) {
+    private void run(Step step, Unit unit, RunRecorder runRecorder) {
         switch (step) {
-            case Step.Write write -> write(write, unit, notes);
-            case Step.Local local -> local(local, unit, notes);
-            case Step.Call call -> call(call, unit, notes);
-            case Step.Together together ->
+            case Step.Write write -> write(write, unit, runRecorder);
+            case Step.Local local -> local(local, unit, runRecorder);
+            case Step.Call call -> call(call, unit, runRecorder);
+            case Step.Parallel parallel ->
                 threads.together(
-                        together.threads(),
-                        together.steps().stream()
-                                .<Runnable>map(each -> () -> inThread(each, unit, notes))
+                        parallel.threads(),
+                        parallel.steps().stream()
+                                .<Runnable>map(each -> () -> inThread(each, unit, runRecorder))
                                 .toList());
-            case Step.Ticketing ticketing -> ticketing(ticketing, unit, notes);
-            case Step.Again again -> again(again, unit, notes);
-            case Step.Apart apart -> apart(apart, unit, notes);
+            case Step.Ticketing ticketing -> ticketing(ticketing, unit, runRecorder);
+            case Step.Retry repeated -> retry(repeated, unit, runRecorder);
+            case Step.SeparateScope separateScope -> runSeparately(separateScope, unit, runRecorder);
         }
     }
 
-    private void inThread(Step step, Unit unit, Notes notes) {
+    private void inThread(Step step, Unit unit, RunRecorder runRecorder) {
         // The unit stays open until the thread finishes, so that the run is not verified earlier.
-        Unit thread = notes.open(unit, Unit.Kind.CALL, "thread");
+        Unit thread = runRecorder.open(unit, Unit.Kind.CALL, "thread");
         try {
-            run(step, thread, notes);
+            run(step, thread, runRecorder);
         } finally {
-            notes.ended(thread);
+            runRecorder.ended(thread);
         }
     }
 
-    private void write(Step.Write write, Unit around, Notes notes) {
+    private void write(Step.Write write, Unit around, RunRecorder runRecorder) {
         if (write.means().isTcc()) {
-            tcc(write, around, notes);
+            tcc(write, around, runRecorder);
         } else if (write.means().isOutside()) {
-            alone(write, around, notes);
+            writeWithoutTransaction(write, around, runRecorder);
         } else {
-            writes.write(write.store(), meansIn(around, write.means()), notes.run(), mark(write, around, notes));
+            writes.write(write.store(), meansIn(around, write.means()), runRecorder.run(), mark(write, around, runRecorder));
         }
     }
 
     /** Like a call, a TCC branch is not part of the local transaction around it. Without a global one it is skipped. */
-    private void tcc(Step.Write write, Unit around, Notes notes) {
+    private void tcc(Step.Write write, Unit around, RunRecorder runRecorder) {
         if (GlobalTransactionContext.current().isPresent()) {
-            Unit branch = notes.open(around, Unit.Kind.CALL, "TCC branch");
+            Unit branch = runRecorder.open(around, Unit.Kind.CALL, "TCC branch");
             try {
-                alone(write, branch, notes);
+                writeWithoutTransaction(write, branch, runRecorder);
             } finally {
-                notes.ended(branch);
+                runRecorder.ended(branch);
             }
         }
     }
 
-    private void alone(Step.Write write, Unit around, Notes notes) {
-        Unit unit = notes.open(around, Unit.Kind.LOCAL, "write by " + write.means());
+    private void writeWithoutTransaction(Step.Write write, Unit around, RunRecorder runRecorder) {
+        Unit unit = runRecorder.open(around, Unit.Kind.LOCAL, "write by " + write.means());
         try {
-            String mark = mark(write, unit, notes);
-            Locals.inside(write.store(), () -> writes.write(write.store(), write.means(), notes.run(), mark));
-            notes.ended(unit);
+            String mark = mark(write, unit, runRecorder);
+            LocalTransactionRunner.inside(write.store(), () -> writes.write(write.store(), write.means(), runRecorder.run(), mark));
+            runRecorder.ended(unit);
         } catch (RuntimeException e) {
-            failedAtCommit(unit, write.store(), e, notes);
+            failedAtCommit(unit, write.store(), e, runRecorder);
             throw e;
         }
     }
 
-    private void ticketing(Step.Ticketing step, Unit around, Notes notes) {
+    private void ticketing(Step.Ticketing step, Unit around, RunRecorder runRecorder) {
         TicketOperation operation = step.operation();
         Unit.Kind kind = operation == TicketOperation.GIVE_AWAY ? Unit.Kind.LOCAL_NEW : Unit.Kind.LOCAL;
-        Unit unit = notes.open(around, kind, operation.name());
+        Unit unit = runRecorder.open(around, kind, operation.name());
         try {
-            tickets.getObject().execute(step, self, unit, notes, () -> run(step.steps(), unit, notes));
-            notes.ended(unit);
+            tickets.getObject().execute(step, self, unit, runRecorder, () -> run(step.steps(), unit, runRecorder));
+            runRecorder.ended(unit);
         } catch (RuntimeException e) {
-            failedAtCommit(unit, operation.store(), e, notes);
+            failedAtCommit(unit, operation.store(), e, runRecorder);
             throw e;
         }
     }
 
     /** A server that is killed during a local commit may have committed. */
-    private void failedAtCommit(Unit unit, Store store, RuntimeException failure, Notes notes) {
-        notes.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure + cause(failure));
+    private void failedAtCommit(Unit unit, Store store, RuntimeException failure, RunRecorder runRecorder) {
+        runRecorder.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure + cause(failure));
     }
 
     private static String cause(RuntimeException failure) {
@@ -179,39 +179,39 @@ class Interpreter {
         return root == null ? "" : ", caused by " + root;
     }
 
-    private String mark(Step.Write write, Unit unit, Notes notes) {
-        return notes.write(unit, new Place(self, write.store()));
+    private String mark(Step.Write write, Unit unit, RunRecorder runRecorder) {
+        return runRecorder.write(unit, new Place(self, write.store()));
     }
 
     /** Outside a global transaction, replaces a raw COMMIT and a message, which a rollback does not undo there. */
-    private static Means meansIn(Unit around, Means means) {
-        boolean replaced = (means == Means.RAW_COMMIT && isIndependent(around))
-                || (means == Means.MESSAGE && GlobalTransactionContext.current().isEmpty());
-        return replaced ? Means.JDBC : means;
+    private static WriteMethod meansIn(Unit around, WriteMethod writeMethod) {
+        boolean replaced = (writeMethod == WriteMethod.RAW_COMMIT && isIndependent(around))
+                || (writeMethod == WriteMethod.MESSAGE && GlobalTransactionContext.current().isEmpty());
+        return replaced ? WriteMethod.JDBC : writeMethod;
     }
 
-    private void local(Step.Local local, Unit around, Notes notes) {
-        Unit unit = notes.open(
+    private void local(Step.Local local, Unit around, RunRecorder runRecorder) {
+        Unit unit = runRecorder.open(
                 around,
-                local.border() == Border.REQUIRES_NEW ? Unit.Kind.LOCAL_NEW : Unit.Kind.LOCAL,
-                "local " + local.store() + " " + local.border() + " ends by " + local.end());
+                local.boundary() == Boundary.REQUIRES_NEW ? Unit.Kind.LOCAL_NEW : Unit.Kind.LOCAL,
+                "local " + local.store() + " " + local.boundary() + " ends by " + local.end());
         AtomicBoolean committing = new AtomicBoolean();
         try {
-            locals.run(local.store(), local.border(), status -> {
-                run(local.steps(), unit, notes);
+            localTransactionRunner.run(local.store(), local.boundary(), status -> {
+                run(local.steps(), unit, runRecorder);
                 end(local, unit, status);
                 committing.set(status.isNewTransaction() && !status.isRollbackOnly());
             });
             if (local.end() == End.ROLLBACK_ONLY) {
-                notes.failed(unit, new PlannedException(local.end().toString()));
+                runRecorder.failed(unit, new PlannedException(local.end().toString()));
             } else {
-                notes.ended(unit);
+                runRecorder.ended(unit);
             }
         } catch (RuntimeException e) {
             if (committing.get()) {
-                failedAtCommit(unit, local.store(), e, notes);
+                failedAtCommit(unit, local.store(), e, runRecorder);
             } else {
-                notes.failed(unit, e);
+                runRecorder.failed(unit, e);
             }
             if (!local.caught()) {
                 throw e;
@@ -235,75 +235,75 @@ class Interpreter {
     }
 
     private static boolean isIndependent(Unit unit) {
-        return Belonging.of(unit).global() == null;
+        return EnclosingUnits.of(unit).global() == null;
     }
 
-    private void call(Step.Call call, Unit around, Notes notes) {
-        Unit unit = notes.call(around, call);
+    private void call(Step.Call call, Unit around, RunRecorder runRecorder) {
+        Unit unit = runRecorder.call(around, call);
         try {
             clients.call(
-                    call.client(), FaultyWays.base(call.way(), notes.url(call.service())), notes.run(), unit.number());
-            notes.ended(unit);
+                    call.client(), FaultInjectingProxy.base(call.networkFault(), runRecorder.url(call.service())), runRecorder.run(), unit.number());
+            runRecorder.ended(unit);
         } catch (RuntimeException e) {
-            notes.failed(unit, e);
+            runRecorder.failed(unit, e);
             if (!call.caught()) {
                 throw e;
             }
         }
     }
 
-    private void again(Step.Again again, Unit unit, Notes notes) {
+    private void retry(Step.Retry repeated, Unit unit, RunRecorder runRecorder) {
         AtomicInteger attempts = new AtomicInteger();
-        retries.run(() -> run(attempts.getAndIncrement() == 0 ? failing(again.step()) : again.step(), unit, notes));
+        retries.run(() -> run(attempts.getAndIncrement() == 0 ? failing(repeated.step()) : repeated.step(), unit, runRecorder));
     }
 
     /** Returns a variant of the step that always fails, for the first attempt. */
     private static Step failing(Step step) {
         return switch (step) {
-            case Step.Local local -> new Step.Local(local.store(), local.border(), local.steps(), End.THROW, false);
+            case Step.Local local -> new Step.Local(local.store(), local.boundary(), local.steps(), End.THROW, false);
             case Step.Call call ->
                 new Step.Call(
-                        call.service(), call.client(), call.way(), call.handler(), call.steps(), Answer.FAILED, false);
+                        call.service(), call.client(), call.networkFault(), call.handler(), call.steps(), Response.FAILED, false);
             default -> throw new IllegalArgumentException("cannot fail on purpose: " + step);
         };
     }
 
-    private void apart(Step.Apart apart, Unit around, Notes notes) {
-        switch (apart.scope()) {
-            case REQUIRED -> joined(apart, around, notes);
-            case REQUIRES_NEW -> begun(apart, scopes::runNew, around, notes);
+    private void runSeparately(Step.SeparateScope separateScope, Unit around, RunRecorder runRecorder) {
+        switch (separateScope.scope()) {
+            case REQUIRED -> joined(separateScope, around, runRecorder);
+            case REQUIRES_NEW -> begun(separateScope, scopes::runNew, around, runRecorder);
             case NOT_SUPPORTED -> {
-                Unit unit = notes.open(around, Unit.Kind.APART, "outside of a global transaction");
+                Unit unit = runRecorder.open(around, Unit.Kind.APART, "outside of a global transaction");
                 try {
-                    scopes.runWithout(() -> run(apart.steps(), unit, notes));
+                    scopes.runWithout(() -> run(separateScope.steps(), unit, runRecorder));
                 } finally {
-                    notes.ended(unit);
+                    runRecorder.ended(unit);
                 }
             }
         }
     }
 
-    private void begun(Step.Apart apart, Consumer<Runnable> scope, Unit around, Notes notes) {
-        RuntimeException failure = global(around, scope, apart.steps(), apart.fails(), notes);
-        if (failure != null && !apart.fails()) {
+    private void begun(Step.SeparateScope separateScope, Consumer<Runnable> scope, Unit around, RunRecorder runRecorder) {
+        RuntimeException failure = global(around, scope, separateScope.steps(), separateScope.fails(), runRecorder);
+        if (failure != null && !separateScope.fails()) {
             throw failure;
         }
     }
 
-    private void joined(Step.Apart apart, Unit around, Notes notes) {
+    private void joined(Step.SeparateScope separateScope, Unit around, RunRecorder runRecorder) {
         if (GlobalTransactionContext.current().isEmpty()) {
-            begun(apart, scopes::run, around, notes);
+            begun(separateScope, scopes::run, around, runRecorder);
             return;
         }
         try {
             scopes.run(() -> {
-                run(apart.steps(), around, notes);
-                if (apart.fails()) {
+                run(separateScope.steps(), around, runRecorder);
+                if (separateScope.fails()) {
                     throw new PlannedException("end of an inner scope");
                 }
             });
         } catch (RuntimeException e) {
-            if (!apart.fails()) {
+            if (!separateScope.fails()) {
                 throw e;
             }
         }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Records the events of one run across all its services. Thread-safe. */
-final class Journal implements Notes {
+final class Journal implements RunRecorder {
 
     /** Begins the reason of a failure after which a local transaction may still have committed. */
     static final String IN_DOUBT = "in doubt: ";
@@ -46,8 +46,8 @@ final class Journal implements Notes {
     }
 
     @Override
-    public synchronized Unit open(@Nullable Unit parent, Unit.Kind kind, String what) {
-        Unit unit = new Unit(units.size(), parent, kind, what);
+    public synchronized Unit open(@Nullable Unit parent, Unit.Kind kind, String description) {
+        Unit unit = new Unit(units.size(), parent, kind, description);
         units.add(unit);
         return unit;
     }
@@ -79,12 +79,12 @@ final class Journal implements Notes {
     }
 
     @Override
-    public synchronized void failed(Unit unit, String why) {
+    public synchronized void failed(Unit unit, String reason) {
         ended.put(unit.number(), false);
-        if (why.startsWith(IN_DOUBT)) {
+        if (reason.startsWith(IN_DOUBT)) {
             inDoubt.add(unit.number());
         }
-        events.add(unit.number() + " " + unit.what() + " failed: " + why);
+        events.add(unit.number() + " " + unit.what() + " failed: " + reason);
     }
 
     @Override
@@ -110,13 +110,13 @@ final class Journal implements Notes {
     }
 
     @Override
-    public void reached(Moment moment) {
+    public void reached(KillPoint killPoint) {
         // Moments matter only for planned kills, which this class does not trigger.
     }
 
     /** Opens a unit that ends, at the latest, when the given process dies. */
-    synchronized Unit open(@Nullable Unit parent, Unit.Kind kind, String what, String process) {
-        Unit unit = open(parent, kind, what);
+    synchronized Unit open(@Nullable Unit parent, Unit.Kind kind, String description, String process) {
+        Unit unit = open(parent, kind, description);
         processes.put(unit.number(), process);
         return unit;
     }
@@ -129,8 +129,8 @@ final class Journal implements Notes {
     }
 
     /** Whether every unit has ended or belonged to one of the dead processes. */
-    synchronized boolean isOver(Set<String> dead) {
-        return ended.size() + cut(dead).size() == units.size();
+    synchronized boolean isFinished(Set<String> dead) {
+        return ended.size() + interrupted(dead).size() == units.size();
     }
 
     /** Returns the history of a run in which no process was killed. */
@@ -144,12 +144,12 @@ final class Journal implements Notes {
      * @param dead the processes that were killed
      */
     synchronized History history(Set<String> dead) {
-        Set<Integer> unclear = new HashSet<>(cut(dead));
+        Set<Integer> unclear = new HashSet<>(interrupted(dead));
         unclear.addAll(inDoubt);
         return new History(writes, units, ended, unclear, scopes);
     }
 
-    private Set<Integer> cut(Set<String> dead) {
+    private Set<Integer> interrupted(Set<String> dead) {
         return units.stream()
                 .map(Unit::number)
                 .filter(number -> !ended.containsKey(number) && dead.contains(processes.getOrDefault(number, "")))

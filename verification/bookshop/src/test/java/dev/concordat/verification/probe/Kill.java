@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 /** A planned kill that several runs share. The first run that reaches its moment triggers it. Thread-safe. */
 final class Kill {
 
-    private final Death death;
+    private final KillPlan plan;
     private boolean withdrawn;
     private volatile @Nullable String run;
 
-    Kill(Death death) {
-        this.death = death;
+    Kill(KillPlan plan) {
+        this.plan = plan;
     }
 
-    Death death() {
-        return death;
+    KillPlan plan() {
+        return plan;
     }
 
     /**

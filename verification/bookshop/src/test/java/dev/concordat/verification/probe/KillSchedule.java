@@ -15,7 +15,7 @@ final class KillSchedule {
     /** The number of plans that begin after a kill without waiting for the restart. */
     static final int DURING_RESTART = 4;
 
-    private final Repertoire repertoire;
+    private final PlanOptions planOptions;
     private final int interval;
     private final long firstNumber;
     private final Runnable awaitRestart;
@@ -32,8 +32,8 @@ final class KillSchedule {
      * @param firstSeed selects the first kill, so that a later range of seeds continues the sequence
      * @param awaitRestart waits until all processes are running
      */
-    KillSchedule(Repertoire repertoire, int interval, long firstSeed, Runnable awaitRestart) {
-        this.repertoire = repertoire;
+    KillSchedule(PlanOptions planOptions, int interval, long firstSeed, Runnable awaitRestart) {
+        this.planOptions = planOptions;
         this.interval = interval;
         this.firstNumber = (firstSeed - 1) / interval;
         this.awaitRestart = awaitRestart;
@@ -50,7 +50,7 @@ final class KillSchedule {
         }
         if (pending == null && plans >= Math.max(earliest, kills.size() * interval)) {
             awaitRestart.run();
-            Kill kill = new Kill(Death.numbered(firstNumber + kills.size(), repertoire));
+            Kill kill = new Kill(KillPlan.numbered(firstNumber + kills.size(), planOptions));
             kills.add(kill);
             pending = kill;
             plannedAt = plans;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class KillScheduleTest {
 
-    private final KillSchedule schedule = new KillSchedule(Repertoire.mixed(), 10, 31, () -> {});
+    private final KillSchedule schedule = new KillSchedule(PlanOptions.mixed(), 10, 31, () -> {});
     private final Kill first = Objects.requireNonNull(schedule.next());
 
     @Test
@@ -30,7 +30,7 @@ class KillScheduleTest {
         first.trigger("first", () -> true);
 
         assertThat(Stream.generate(schedule::next).limit(9)).containsOnlyNulls();
-        assertThat(Objects.requireNonNull(schedule.next()).death()).isEqualTo(Death.numbered(4, Repertoire.mixed()));
+        assertThat(Objects.requireNonNull(schedule.next()).plan()).isEqualTo(KillPlan.numbered(4, PlanOptions.mixed()));
     }
 
     @Test

@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class KillsProbe implements AutoCloseable {
 
     /** The number of plans that run concurrently. */
-    private static final int AT_ONCE = Integer.getInteger("probe.at-once", 4);
+    private static final int CONCURRENCY = Integer.getInteger("probe.at-once", 4);
 
-    private final KillsBed bed;
+    private final KillTestBed bed;
     private final KillSchedule schedule;
-    private final Judging judging;
-    private final Semaphore slots = new Semaphore(AT_ONCE);
+    private final RunVerifier runVerifier;
+    private final Semaphore slots = new Semaphore(CONCURRENCY);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    KillsProbe(KillsBed bed, KillSchedule schedule) {
+    KillsProbe(KillTestBed bed, KillSchedule schedule) {
         this.bed = bed;
         this.schedule = schedule;
-        this.judging = new Judging(bed, bed::gone, Duration.ofSeconds(30));
+        this.runVerifier = new RunVerifier(bed, bed::deadProcesses, Duration.ofSeconds(30));
     }
 
     /** Returns when all plans have begun. The future completes when their runs have settled and are verified. */
@@ -48,16 +48,16 @@ final class KillsProbe implements AutoCloseable {
                 run.get();
             }
             // Any process may be down or just restarted, so no plan is guaranteed to commit before its timeout.
-            List<Probe.Run> judged = judging.judge(plans, journals, false);
-            journals.forEach(bed.desk()::end);
-            return judged;
+            List<Probe.Run> verified = runVerifier.verify(plans, journals, false);
+            journals.forEach(bed.eventServer()::end);
+            return verified;
         });
     }
 
     private void run(Plan plan, @Nullable Kill kill, Journal journal) {
         try {
             JavaProcess initiator = bed.initiator();
-            bed.desk().begin(journal, kill == null ? null : new Doom(kill, Fleet.name(initiator)));
+            bed.eventServer().begin(journal, kill == null ? null : new KillTrigger(kill, ProcessGroup.name(initiator)));
             bed.run(journal, plan.seed(), initiator);
         } finally {
             slots.release();

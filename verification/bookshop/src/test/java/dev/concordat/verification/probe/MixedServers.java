@@ -5,7 +5,7 @@ import dev.concordat.verification.counter.Counter;
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.MySqlDriver;
@@ -29,7 +29,7 @@ import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.springframework.jdbc.support.JdbcUtils;
 
-/** The MariaDB server and the Artemis broker that {@linkplain Repertoire#mixed() mixed} plans need. Thread-safe. */
+/** The MariaDB server and the Artemis broker that {@linkplain PlanOptions#mixed() mixed} plans need. Thread-safe. */
 final class MixedServers implements AutoCloseable {
 
     /** The services' property with the broker's URL. */
@@ -83,7 +83,7 @@ final class MixedServers implements AutoCloseable {
                 "create user if not exists " + login.user() + " identified by '" + login.password() + "'",
                 "grant all on " + name + ".* to " + login.user());
         String insert = "insert into marker (run, mark) values (r, m)";
-        Site.execute(
+        SharedServers.execute(
                 own,
                 "create table marker (id bigint auto_increment primary key, run varchar(40), mark varchar(80), key (run))",
                 Counter.SCHEMA,

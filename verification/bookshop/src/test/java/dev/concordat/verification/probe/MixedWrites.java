@@ -77,16 +77,16 @@ class MixedWrites {
         return new RelayHook() {
             @Override
             public void publish(Channel channel, List<Message> messages, Receipts receipts) throws Exception {
-                messages.forEach(message -> reached(Moment.MESSAGE_READ, message));
+                messages.forEach(message -> reached(KillPoint.MESSAGE_READ, message));
                 channel.publish(messages, receipts);
-                receipts.published().forEach(message -> reached(Moment.MESSAGE_PUBLISHED, message));
+                receipts.published().forEach(message -> reached(KillPoint.MESSAGE_PUBLISHED, message));
             }
         };
     }
 
-    private static void reached(Moment moment, Message message) {
+    private static void reached(KillPoint killPoint, Message message) {
         String[] words = new String(Objects.requireNonNull(message.payload()), StandardCharsets.UTF_8).split(" ", -1);
-        Runs.reached(moment, words[0], words[1]);
+        Runs.reached(killPoint, words[0], words[1]);
     }
 
     boolean isMariaDb(Store store) {
@@ -107,7 +107,7 @@ class MixedWrites {
     void send(Store store, String run, String mark) {
         jms.convertAndSend(String.join(" ", run, mark, self.name(), store.name()));
         if (GlobalTransactionContext.current().isPresent()) {
-            Runs.reached(Moment.MESSAGE_SENT, run, mark);
+            Runs.reached(KillPoint.MESSAGE_SENT, run, mark);
         }
     }
 
@@ -118,12 +118,12 @@ class MixedWrites {
 
     void confirm(String run, String mark, boolean fails) {
         usual.update(INSERT, run, mark + " confirm");
-        Runs.reached(Moment.TCC_CONFIRM, run, mark);
+        Runs.reached(KillPoint.TCC_CONFIRM, run, mark);
     }
 
     void release(String run, String mark, boolean fails) {
         usual.update(INSERT, run, mark + " cancel");
-        Runs.reached(Moment.TCC_CANCEL, run, mark);
+        Runs.reached(KillPoint.TCC_CANCEL, run, mark);
     }
 
     @TccBranch(name = "charge", confirm = "capture", cancel = "refund", external = true)
@@ -134,17 +134,17 @@ class MixedWrites {
 
     void capture(String run, String mark, boolean fails) {
         warehouse.update(INSERT, run, mark + " confirm");
-        Runs.reached(Moment.TCC_CONFIRM, run, mark);
+        Runs.reached(KillPoint.TCC_CONFIRM, run, mark);
     }
 
     void refund(String run, String mark, boolean fails) {
         warehouse.update(INSERT, run, mark + " refund");
-        Runs.reached(Moment.TCC_CANCEL, run, mark);
+        Runs.reached(KillPoint.TCC_CANCEL, run, mark);
     }
 
     private static void attempt(JdbcTemplate database, String run, String mark, boolean fails) {
         database.update(INSERT, run, mark + " try");
-        Runs.reached(Moment.TCC_TRY, run, mark);
+        Runs.reached(KillPoint.TCC_TRY, run, mark);
         if (fails) {
             throw new PlannedException("end of a try");
         }

@@ -32,16 +32,16 @@ final class Oracle {
      *
      * @param mustCommit whether the plan contains nothing that could prevent its commit
      */
-    static List<String> judge(History history, Findings findings, boolean mustCommit) {
+    static List<String> verify(History history, Findings findings, boolean mustCommit) {
         return new Oracle(history, findings).violations(mustCommit);
     }
 
     private List<String> violations(boolean mustCommit) {
-        List<String> wrong = new ArrayList<>();
-        findings.prepared().forEach(gid -> wrong.add("still prepared: " + gid));
+        List<String> violations = new ArrayList<>();
+        findings.prepared().forEach(gid -> violations.add("still prepared: " + gid));
         history.units().stream()
-                .filter(unit -> !history.ended().containsKey(unit.number()) && !isCut(unit))
-                .forEach(unit -> wrong.add("has not ended: " + unit.what()));
+                .filter(unit -> !history.ended().containsKey(unit.number()) && !isInterrupted(unit))
+                .forEach(unit -> violations.add("has not ended: " + unit.what()));
         Set<String> known = new HashSet<>();
         Map<Unit, List<History.Write>> unclear = new LinkedHashMap<>();
         for (History.Write write : history.writes()) {
@@ -50,15 +50,15 @@ final class Oracle {
             if (cut.isPresent()) {
                 unclear.computeIfAbsent(cut.get(), unit -> new ArrayList<>()).add(write);
             } else {
-                check(write, isOwed(write.unit()), wrong);
+                check(write, isRequired(write.unit()), violations);
             }
         }
-        unclear.values().forEach(writes -> checkTogether(writes, wrong));
+        unclear.values().forEach(writes -> checkTogether(writes, violations));
         findings.rows().keySet().stream()
                 .filter(mark -> !known.contains(mark))
-                .forEach(mark -> wrong.add("a row that nobody wrote: " + mark));
-        history.scopes().forEach((number, scope) -> check(number, scope, mustCommit, wrong));
-        return wrong;
+                .forEach(mark -> violations.add("a row that nobody wrote: " + mark));
+        history.scopes().forEach((number, scope) -> check(number, scope, mustCommit, violations));
+        return violations;
     }
 
     /**
@@ -66,46 +66,46 @@ final class Oracle {
      * was killed.
      */
     private Optional<Unit> cutOff(Unit innermost) {
-        Belonging belonging = Belonging.of(innermost);
-        boolean unclear = belonging.global() == null
-                && belonging.units().stream().anyMatch(this::isCut)
-                && belonging.units().stream().allMatch(unit -> isCut(unit) || endedWell(unit));
+        EnclosingUnits enclosingUnits = EnclosingUnits.of(innermost);
+        boolean unclear = enclosingUnits.global() == null
+                && enclosingUnits.units().stream().anyMatch(this::isInterrupted)
+                && enclosingUnits.units().stream().allMatch(unit -> isInterrupted(unit) || succeeded(unit));
         return unclear
-                ? belonging.units().reversed().stream().filter(this::isCut).findFirst()
+                ? enclosingUnits.units().reversed().stream().filter(this::isInterrupted).findFirst()
                 : Optional.empty();
     }
 
     /** Checks that either all of the rows exist or none does. */
-    private void checkTogether(List<History.Write> writes, List<String> wrong) {
+    private void checkTogether(List<History.Write> writes, List<String> violations) {
         boolean any = writes.stream().anyMatch(write -> findings.rows().containsKey(write.mark()));
-        writes.forEach(write -> check(write, any, wrong));
+        writes.forEach(write -> check(write, any, violations));
     }
 
-    private boolean isCut(Unit unit) {
+    private boolean isInterrupted(Unit unit) {
         return history.cut().contains(unit.number());
     }
 
-    private void check(History.Write write, boolean expected, List<String> wrong) {
+    private void check(History.Write write, boolean expected, List<String> violations) {
         List<Place> places = findings.rows().getOrDefault(write.mark(), List.of());
         if (expected && places.isEmpty()) {
-            wrong.add("lost: " + told(write));
+            violations.add("lost: " + describe(write));
         } else if (!expected && !places.isEmpty()) {
-            wrong.add("left behind: " + told(write));
+            violations.add("left behind: " + describe(write));
         } else if (places.size() > 1) {
-            wrong.add("there " + places.size() + " times: " + told(write));
+            violations.add("there " + places.size() + " times: " + describe(write));
         }
         if (places.stream().anyMatch(place -> !place.equals(write.place()))) {
-            wrong.add("in another database, " + places + ": " + told(write));
+            violations.add("in another database, " + places + ": " + describe(write));
         }
     }
 
-    private boolean isOwed(Unit innermost) {
-        Belonging belonging = Belonging.of(innermost);
-        return belonging.units().stream().allMatch(this::endedWell)
-                && (belonging.global() == null || decision(belonging.global()) == Decision.COMMITTED);
+    private boolean isRequired(Unit innermost) {
+        EnclosingUnits enclosingUnits = EnclosingUnits.of(innermost);
+        return enclosingUnits.units().stream().allMatch(this::succeeded)
+                && (enclosingUnits.global() == null || decision(enclosingUnits.global()) == Decision.COMMITTED);
     }
 
-    private boolean endedWell(Unit unit) {
+    private boolean succeeded(Unit unit) {
         return history.ended().getOrDefault(unit.number(), false);
     }
 
@@ -114,37 +114,37 @@ final class Oracle {
         return scope == null ? null : findings.decisions().get(scope.transaction());
     }
 
-    private void check(int number, GlobalScope scope, boolean mustCommit, List<String> wrong) {
+    private void check(int number, GlobalScope scope, boolean mustCommit, List<String> violations) {
         Decision decision = findings.decisions().get(scope.transaction());
         // If only failed calls had prepared branches, these receive an abort, and no row is missing.
-        if (scope.view() == View.RETURNED && decision == Decision.ABORTED && owesAnything(number)) {
-            wrong.add("returned, but is aborted: " + scope.transaction());
+        if (scope.view() == View.RETURNED && decision == Decision.ABORTED && requiresAnyRow(number)) {
+            violations.add("returned, but is aborted: " + scope.transaction());
         }
-        if (scope.view() == View.RETURNED && decision == null && owesAnything(number)) {
-            wrong.add("returned, but was never decided, and something was written: " + scope.transaction());
+        if (scope.view() == View.RETURNED && decision == null && requiresAnyRow(number)) {
+            violations.add("returned, but was never decided, and something was written: " + scope.transaction());
         }
         if (scope.view() == View.FAILED && decision == Decision.COMMITTED) {
-            wrong.add("failed, but is committed: " + scope.transaction());
+            violations.add("failed, but is committed: " + scope.transaction());
         }
         if (mustCommit && scope.view() != View.RETURNED) {
-            wrong.add("nothing kept it from being committed, but its caller was told " + scope.view() + ": "
+            violations.add("nothing kept it from being committed, but its caller was told " + scope.view() + ": "
                     + scope.transaction());
         }
     }
 
     /** Whether a commit of this scope would leave any row. */
-    private boolean owesAnything(int scope) {
+    private boolean requiresAnyRow(int scope) {
         return history.writes().stream().anyMatch(write -> joins(write.unit(), scope));
     }
 
     private boolean joins(Unit innermost, int scope) {
-        Belonging belonging = Belonging.of(innermost);
-        return belonging.global() != null
-                && belonging.global().number() == scope
-                && belonging.units().stream().allMatch(this::endedWell);
+        EnclosingUnits enclosingUnits = EnclosingUnits.of(innermost);
+        return enclosingUnits.global() != null
+                && enclosingUnits.global().number() == scope
+                && enclosingUnits.units().stream().allMatch(this::succeeded);
     }
 
-    private static String told(History.Write write) {
+    private static String describe(History.Write write) {
         StringBuilder text = new StringBuilder(write.mark()).append(" in ").append(write.place());
         for (Unit unit = write.unit(); unit != null; unit = unit.parent()) {
             text.append(" < ").append(unit.number()).append(' ').append(unit.what());

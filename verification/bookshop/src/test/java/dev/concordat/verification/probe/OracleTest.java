@@ -34,7 +34,7 @@ class OracleTest {
     private final String mark = journal.write(local, SHOP);
 
     @BeforeEach
-    void allEndsWell() {
+    void givenSuccess() {
         journal.ended(global);
         journal.ended(local);
         journal.scope(global, TX, View.RETURNED);
@@ -47,26 +47,26 @@ class OracleTest {
         void acceptsEachRowExactlyOnce() {
             rows.put(mark, List.of(SHOP));
 
-            assertThat(judged(COMMITTED)).isEmpty();
+            assertThat(violations(COMMITTED)).isEmpty();
         }
 
         @Test
         void detectsLostWrite() {
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("lost: r-0");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("lost: r-0");
         }
 
         @Test
         void detectsDuplicateWrite() {
             rows.put(mark, List.of(SHOP, SHOP));
 
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("there 2 times: r-0");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("there 2 times: r-0");
         }
 
         @Test
         void detectsRowInTheWrongDatabase() {
             rows.put(mark, List.of(WAREHOUSE));
 
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("in another database");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("in another database");
         }
 
         @Test
@@ -74,7 +74,7 @@ class OracleTest {
             rows.put(mark, List.of(SHOP));
             rows.put("r-77", List.of(SHOP));
 
-            assertThat(judged(COMMITTED)).containsExactly("a row that nobody wrote: r-77");
+            assertThat(violations(COMMITTED)).containsExactly("a row that nobody wrote: r-77");
         }
 
         @Test
@@ -82,7 +82,7 @@ class OracleTest {
             journal.failed(local, new IllegalStateException());
             rows.put(mark, List.of(SHOP));
 
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("left behind: r-0");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("left behind: r-0");
         }
 
         @Test
@@ -95,7 +95,7 @@ class OracleTest {
             journal.failed(call, new IllegalStateException());
             rows.put(left, List.of(STOCK));
 
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("left behind: r-1");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("left behind: r-1");
         }
 
         @Test
@@ -109,7 +109,7 @@ class OracleTest {
             journal.ended(call);
             journal.failed(around, new IllegalStateException());
 
-            assertThat(judged(COMMITTED)).singleElement().asString().startsWith("lost: r-1");
+            assertThat(violations(COMMITTED)).singleElement().asString().startsWith("lost: r-1");
         }
 
         @Test
@@ -117,7 +117,7 @@ class OracleTest {
             rows.put(mark, List.of(SHOP));
             journal.scope(global, TX, View.FAILED);
 
-            assertThat(judged(COMMITTED)).containsExactly("failed, but is committed: " + TX);
+            assertThat(violations(COMMITTED)).containsExactly("failed, but is committed: " + TX);
         }
 
         @Test
@@ -125,7 +125,7 @@ class OracleTest {
             rows.put(mark, List.of(SHOP));
             journal.scope(global, TX, View.UNKNOWN);
 
-            assertThat(judged(COMMITTED)).isEmpty();
+            assertThat(violations(COMMITTED)).isEmpty();
         }
 
         @Test
@@ -139,7 +139,7 @@ class OracleTest {
             journal.scope(inner, "01JINNER", View.FAILED);
             rows.put(left, List.of(SHOP));
 
-            assertThat(judged(Map.of(TX, Decision.COMMITTED, "01JINNER", Decision.ABORTED)))
+            assertThat(violations(Map.of(TX, Decision.COMMITTED, "01JINNER", Decision.ABORTED)))
                     .singleElement()
                     .asString()
                     .startsWith("left behind: r-1");
@@ -150,27 +150,27 @@ class OracleTest {
     class Aborted {
 
         @BeforeEach
-        void isTold() {
+        void givenAbortReported() {
             journal.scope(global, TX, View.FAILED);
         }
 
         @Test
         void acceptsAbsenceOfRows() {
-            assertThat(judged(ABORTED)).isEmpty();
+            assertThat(violations(ABORTED)).isEmpty();
         }
 
         @Test
         void detectsLeftoverRow() {
             rows.put(mark, List.of(SHOP));
 
-            assertThat(judged(ABORTED)).singleElement().asString().startsWith("left behind: r-0");
+            assertThat(violations(ABORTED)).singleElement().asString().startsWith("left behind: r-0");
         }
 
         @Test
         void detectsSuccessReportedToTheCaller() {
             journal.scope(global, TX, View.RETURNED);
 
-            assertThat(judged(ABORTED)).containsExactly("returned, but is aborted: " + TX);
+            assertThat(violations(ABORTED)).containsExactly("returned, but is aborted: " + TX);
         }
 
         @Test
@@ -178,12 +178,12 @@ class OracleTest {
             journal.failed(local, new IllegalStateException());
             journal.scope(global, TX, View.RETURNED);
 
-            assertThat(judged(ABORTED)).isEmpty();
+            assertThat(violations(ABORTED)).isEmpty();
         }
 
         @Test
         void detectsAbortOfAFaultFreePlan() {
-            assertThat(Oracle.judge(journal.history(), new Findings(rows, List.of(), ABORTED), true))
+            assertThat(Oracle.verify(journal.history(), new Findings(rows, List.of(), ABORTED), true))
                     .singleElement()
                     .asString()
                     .startsWith("nothing kept it from being committed");
@@ -195,7 +195,7 @@ class OracleTest {
             journal.write(independent, SHOP);
             journal.ended(independent);
 
-            assertThat(judged(ABORTED)).singleElement().asString().startsWith("lost: r-1");
+            assertThat(violations(ABORTED)).singleElement().asString().startsWith("lost: r-1");
         }
 
         @Test
@@ -208,7 +208,7 @@ class OracleTest {
             journal.failed(call, new IllegalStateException());
             journal.ended(apart);
 
-            assertThat(judged(ABORTED)).singleElement().asString().startsWith("lost: r-1");
+            assertThat(violations(ABORTED)).singleElement().asString().startsWith("lost: r-1");
         }
     }
 
@@ -219,7 +219,7 @@ class OracleTest {
         void acceptsReportedFailureWithoutRows() {
             journal.scope(global, TX, View.FAILED);
 
-            assertThat(judged(Map.of())).isEmpty();
+            assertThat(violations(Map.of())).isEmpty();
         }
 
         @Test
@@ -227,19 +227,19 @@ class OracleTest {
             journal.scope(global, TX, View.FAILED);
             rows.put(mark, List.of(SHOP));
 
-            assertThat(judged(Map.of())).singleElement().asString().startsWith("left behind: r-0");
+            assertThat(violations(Map.of())).singleElement().asString().startsWith("left behind: r-0");
         }
 
         @Test
         void detectsReportedSuccessIfRowsWereWritten() {
-            assertThat(judged(Map.of())).singleElement().asString().startsWith("returned, but was never decided");
+            assertThat(violations(Map.of())).singleElement().asString().startsWith("returned, but was never decided");
         }
 
         @Test
         void acceptsReportedSuccessIfNothingWasWritten() {
             journal.failed(local, new IllegalStateException());
 
-            assertThat(judged(Map.of())).isEmpty();
+            assertThat(violations(Map.of())).isEmpty();
         }
     }
 
@@ -254,38 +254,38 @@ class OracleTest {
         private final String half = journal.write(remote, STOCK);
 
         @BeforeEach
-        void theCallFails() {
+        void givenFailedCall() {
             journal.failed(call, new IllegalStateException("broken connection"));
             rows.put(mark, List.of(SHOP));
         }
 
         @Test
         void acceptsAbsenceOfTheKilledProcessRows() {
-            assertThat(judgedWithout(DEAD)).isEmpty();
+            assertThat(violationsWithout(DEAD)).isEmpty();
         }
 
         @Test
         void detectsRowOfUnfinishedWork() {
             rows.put(half, List.of(STOCK));
 
-            assertThat(judgedWithout(DEAD)).singleElement().asString().startsWith("left behind: r-1");
+            assertThat(violationsWithout(DEAD)).singleElement().asString().startsWith("left behind: r-1");
         }
 
         @Test
         void detectsUnfinishedUnitsOfALiveProcess() {
-            assertThat(judgedWithout("shop-1/8"))
+            assertThat(violationsWithout("shop-1/8"))
                     .containsExactlyInAnyOrder("has not ended: execution", "has not ended: local of the callee");
         }
 
         @Test
         void requiresRowsOfFinishedWorkAfterACommit() {
-            Unit answered = journal.open(global, Kind.CALL, "call before");
-            Unit done = journal.open(answered, Kind.LOCAL, "local before", DEAD);
+            Unit responded = journal.open(global, Kind.CALL, "call before");
+            Unit done = journal.open(responded, Kind.LOCAL, "local before", DEAD);
             journal.write(done, STOCK);
             journal.ended(done);
-            journal.ended(answered);
+            journal.ended(responded);
 
-            assertThat(judgedWithout(DEAD)).singleElement().asString().startsWith("lost: r-2");
+            assertThat(violationsWithout(DEAD)).singleElement().asString().startsWith("lost: r-2");
         }
 
         @Test
@@ -300,11 +300,11 @@ class OracleTest {
             journal.ended(other);
             rows.put(first, List.of(SHOP));
 
-            assertThat(judgedWithout(DEAD, Map.of(TX, Decision.COMMITTED, "01JDEAD", Decision.COMMITTED)))
+            assertThat(violationsWithout(DEAD, Map.of(TX, Decision.COMMITTED, "01JDEAD", Decision.COMMITTED)))
                     .singleElement()
                     .asString()
                     .startsWith("lost: r-3");
-            assertThat(judgedWithout(DEAD, COMMITTED))
+            assertThat(violationsWithout(DEAD, COMMITTED))
                     .singleElement()
                     .asString()
                     .startsWith("left behind: r-2");
@@ -316,11 +316,11 @@ class OracleTest {
             String one = journal.write(independent, STOCK);
             String other = journal.write(independent, STOCK);
 
-            assertThat(judgedWithout(DEAD)).isEmpty();
+            assertThat(violationsWithout(DEAD)).isEmpty();
 
             rows.put(one, List.of(STOCK));
             rows.put(other, List.of(STOCK));
-            assertThat(judgedWithout(DEAD)).isEmpty();
+            assertThat(violationsWithout(DEAD)).isEmpty();
         }
 
         @Test
@@ -329,15 +329,15 @@ class OracleTest {
             rows.put(journal.write(independent, STOCK), List.of(STOCK));
             journal.write(independent, STOCK);
 
-            assertThat(judgedWithout(DEAD)).singleElement().asString().startsWith("lost: r-3");
+            assertThat(violationsWithout(DEAD)).singleElement().asString().startsWith("lost: r-3");
         }
 
-        private List<String> judgedWithout(String dead) {
-            return judgedWithout(dead, COMMITTED);
+        private List<String> violationsWithout(String dead) {
+            return violationsWithout(dead, COMMITTED);
         }
 
-        private List<String> judgedWithout(String dead, Map<String, Decision> decisions) {
-            return Oracle.judge(journal.history(Set.of(dead)), new Findings(rows, List.of(), decisions), false);
+        private List<String> violationsWithout(String dead, Map<String, Decision> decisions) {
+            return Oracle.verify(journal.history(Set.of(dead)), new Findings(rows, List.of(), decisions), false);
         }
     }
 
@@ -345,7 +345,7 @@ class OracleTest {
     void detectsTransactionLeftPrepared() {
         rows.put(mark, List.of(SHOP));
 
-        assertThat(Oracle.judge(journal.history(), new Findings(rows, List.of("gid"), COMMITTED), true))
+        assertThat(Oracle.verify(journal.history(), new Findings(rows, List.of("gid"), COMMITTED), true))
                 .containsExactly("still prepared: gid");
     }
 
@@ -354,10 +354,10 @@ class OracleTest {
         rows.put(mark, List.of(SHOP));
         journal.open(global, Kind.CALL, "call for ever");
 
-        assertThat(judged(COMMITTED)).containsExactly("has not ended: call for ever");
+        assertThat(violations(COMMITTED)).containsExactly("has not ended: call for ever");
     }
 
-    private List<String> judged(Map<String, Decision> decisions) {
-        return Oracle.judge(journal.history(), new Findings(rows, List.of(), decisions), false);
+    private List<String> violations(Map<String, Decision> decisions) {
+        return Oracle.verify(journal.history(), new Findings(rows, List.of(), decisions), false);
     }
 }

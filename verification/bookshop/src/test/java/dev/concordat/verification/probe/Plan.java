@@ -39,14 +39,14 @@ record Plan(long seed, List<Step> steps, boolean toleratesLostCalls, boolean con
         return switch (step) {
             case Step.Write write -> "write " + write.store() + " by " + write.means();
             case Step.Local local ->
-                "local " + local.store() + " " + local.border() + ", ends by " + local.end() + caught(local.caught());
+                "local " + local.store() + " " + local.boundary() + ", ends by " + local.end() + caught(local.caught());
             case Step.Call call ->
-                "call " + call.service() + " by " + call.client() + " " + call.way() + ", handled " + call.handler()
-                        + ", answers " + call.answer() + caught(call.caught());
-            case Step.Together together -> "together by " + together.threads();
+                "call " + call.service() + " by " + call.client() + " " + call.networkFault() + ", handled " + call.handler()
+                        + ", answers " + call.response() + caught(call.caught());
+            case Step.Parallel parallel -> "together by " + parallel.threads();
             case Step.Ticketing ticketing -> ticketing.operation().name();
-            case Step.Again again -> "fails first, then again";
-            case Step.Apart apart -> "global " + apart.scope() + (apart.fails() ? ", fails, caught" : "");
+            case Step.Retry repeated -> "fails first, then again";
+            case Step.SeparateScope separateScope -> "global " + separateScope.scope() + (separateScope.fails() ? ", fails, caught" : "");
         };
     }
 

@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Runs plans, waits until they have settled, and verifies them with the {@link Oracle}. */
 final class Probe {
 
-    private static final int AT_ONCE = 4;
+    private static final int CONCURRENCY = 4;
 
     /** How long a branch may stay prepared or open after the last plan of a batch. */
-    private static final Duration REST = Duration.ofSeconds(10);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final ProbeBed bed;
+    private final ProbeTestBed bed;
     private final SequentialIncrements increments;
     private final AtomicLong runs = new AtomicLong();
 
-    Probe(ProbeBed bed) {
+    Probe(ProbeTestBed bed) {
         this.bed = bed;
         this.increments = new SequentialIncrements(bed);
     }
@@ -45,7 +45,7 @@ final class Probe {
         }
 
         /** Returns a diagnostic report with the plan, its failures and its violations. */
-        String told() {
+        String describe() {
             return plan.printed() + "\n  what failed:\n    " + String.join("\n    ", events) + "\n  violations:\n    "
                     + String.join("\n    ", violations);
         }
@@ -64,9 +64,9 @@ final class Probe {
     /**
      * Like {@link #run(List)}, with an event when half of the plans have begun.
      *
-     * @param calm whether plans without faults must commit in spite of the event
+     * @param faultFree whether plans without faults must commit in spite of the event
      */
-    List<Run> run(List<Plan> plans, Runnable event, boolean calm) {
+    List<Run> run(List<Plan> plans, Runnable event, boolean faultFree) {
         List<Journal> journals = new ArrayList<>();
         List<Runnable> tasks = new ArrayList<>();
         for (Plan plan : plans) {
@@ -75,16 +75,16 @@ final class Probe {
             tasks.add(() -> bed.run(plan, journal));
         }
         tasks.add(plans.size() / 2, event);
-        tasks.add(plans.size() / 3, () -> increments.run(calm));
+        tasks.add(plans.size() / 3, () -> increments.run(faultFree));
         runAll(tasks);
-        List<Run> judged = new Judging(bed, bed::gone, REST).judge(plans, journals, calm);
+        List<Run> verified = new RunVerifier(bed, bed::deadProcesses, SETTLE_TIMEOUT).verify(plans, journals, faultFree);
         journals.forEach(bed::end);
         increments.verify();
-        return judged;
+        return verified;
     }
 
     private static void runAll(List<Runnable> tasks) {
-        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENCY)) {
             List<Future<?>> all = tasks.stream().<Future<?>>map(threads::submit).toList();
             for (Future<?> one : all) {
                 one.get();

@@ -30,7 +30,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
     Counter.class,
     Increments.class,
     Interpreter.class,
-    Locals.class,
+    LocalTransactionRunner.class,
     MixedWrites.class,
     ProbeController.class,
     Retries.class,

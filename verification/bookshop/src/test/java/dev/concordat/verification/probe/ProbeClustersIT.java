@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,18 +38,18 @@ class ProbeClustersIT {
     private static final String CLUSTERS = "concordat.coordinator.clusters.";
 
     private final Map<String, URI> clusters =
-            new LinkedHashMap<>(Map.of("concordat", Site.shared().coordinator()));
+            new LinkedHashMap<>(Map.of("concordat", SharedServers.shared().coordinator()));
     private final Set<String> deciding = ConcurrentHashMap.newKeySet();
     private long nextSeed = 1;
 
     @Test
     void nothingIsHalfDoneWhileClustersAreAddedDrainedAndKilled(@TempDir Path data) throws Exception {
-        try (ProcessLeash leash = ProcessLeash.around(data)) {
+        try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess b = SingleNodeCluster.start("b", data, leash);
             JavaProcess c = SingleNodeCluster.start("c", data, leash);
             clusters.putAll(Map.of("b", b.url(), "c", c.url()));
             Stream.of(b, c).forEach(JavaProcess::awaitReady);
-            try (ProbeBed bed = new ProbeBed("clusters", Repertoire.whole(), this::settings, this::status)) {
+            try (ProbeTestBed bed = new ProbeTestBed("clusters", PlanOptions.whole(), this::settings, this::status)) {
                 Probe probe = new Probe(bed);
                 stage(
                         probe,
@@ -88,14 +88,14 @@ class ProbeClustersIT {
         return settings;
     }
 
-    private void stage(Probe probe, boolean calm, Runnable event) {
+    private void stage(Probe probe, boolean faultFree, Runnable event) {
         List<Plan> plans = LongStream.range(nextSeed, nextSeed + RUNS)
-                .mapToObj(seed -> new PlanDraw(seed, Repertoire.chosen()).draw())
+                .mapToObj(seed -> new PlanGenerator(seed, PlanOptions.chosen()).generate())
                 .toList();
         nextSeed += RUNS;
-        assertThat(probe.run(plans, event, calm).stream()
+        assertThat(probe.run(plans, event, faultFree).stream()
                         .filter(run -> !run.violations().isEmpty())
-                        .map(Probe.Run::told))
+                        .map(Probe.Run::describe))
                 .isEmpty();
     }
 
@@ -120,9 +120,9 @@ class ProbeClustersIT {
     }
 
     /** Runs a command of the coordinator's jar on all databases, requires that it finds nothing broken, and returns its output. */
-    private static String command(ProbeBed bed, Path directory, String... words)
+    private static String command(ProbeTestBed bed, Path directory, String... words)
             throws IOException, InterruptedException {
-        JavaProcess.Command jar = Site.coordinator("command", List.of(), URI.create("http://127.0.0.1"));
+        JavaProcess.Command jar = SharedServers.coordinator("command", List.of(), URI.create("http://127.0.0.1"));
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",

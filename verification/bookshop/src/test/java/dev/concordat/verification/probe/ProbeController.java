@@ -1,6 +1,6 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.Answer;
+import dev.concordat.verification.probe.Step.Response;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.concurrent.Callable;
@@ -32,15 +32,15 @@ class ProbeController {
     Object handle(
             @PathVariable("run") String run,
             @PathVariable("unit") int unit,
-            @RequestHeader(name = FaultyWays.IN_VAIN, required = false) @Nullable String inVain,
+            @RequestHeader(name = FaultInjectingProxy.DISCARDED, required = false) @Nullable String inVain,
             HttpServletRequest request) {
         URI seen = URI.create(request.getContextPath() + "/seen");
-        Notes notes = Runs.of(run);
-        Step.Call call = notes.callOf(unit);
+        RunRecorder runRecorder = Runs.of(run);
+        Step.Call call = runRecorder.callOf(unit);
         return switch (call.handler()) {
-            case PLAIN -> work(notes, call, unit, inVain != null, seen);
-            case CALLABLE -> (Callable<Object>) () -> work(notes, call, unit, inVain != null, seen);
-            case FUTURE -> CompletableFuture.supplyAsync(() -> work(notes, call, unit, inVain != null, seen), executor);
+            case PLAIN -> work(runRecorder, call, unit, inVain != null, seen);
+            case CALLABLE -> (Callable<Object>) () -> work(runRecorder, call, unit, inVain != null, seen);
+            case FUTURE -> CompletableFuture.supplyAsync(() -> work(runRecorder, call, unit, inVain != null, seen), executor);
         };
     }
 
@@ -49,29 +49,29 @@ class ProbeController {
         return "seen";
     }
 
-    private ResponseEntity<String> work(Notes notes, Step.Call call, int number, boolean inVain, URI seen) {
-        Unit unit = notes.open(notes.unit(number), Unit.Kind.CALL, "execution, answers " + call.answer());
+    private ResponseEntity<String> work(RunRecorder runRecorder, Step.Call call, int number, boolean inVain, URI seen) {
+        Unit unit = runRecorder.open(runRecorder.unit(number), Unit.Kind.CALL, "execution, answers " + call.response());
         try {
-            interpreter.run(call.steps(), unit, notes);
-            ResponseEntity<String> answer = answer(call.answer(), seen);
+            interpreter.run(call.steps(), unit, runRecorder);
+            ResponseEntity<String> response = respond(call.response(), seen);
             if (inVain) {
-                notes.failed(unit, new PlannedException("nobody gets the answer"));
+                runRecorder.failed(unit, new PlannedException("nobody gets the answer"));
             } else {
-                notes.ended(unit);
+                runRecorder.ended(unit);
             }
-            return answer;
+            return response;
         } catch (RuntimeException e) {
-            if (call.answer() == Answer.SWALLOWED && !inVain) {
-                notes.ended(unit);
+            if (call.response() == Response.SWALLOWED && !inVain) {
+                runRecorder.ended(unit);
                 return ResponseEntity.ok("swallowed");
             }
-            notes.failed(unit, e);
+            runRecorder.failed(unit, e);
             throw e;
         }
     }
 
-    private static ResponseEntity<String> answer(Answer answer, URI seen) {
-        return switch (answer) {
+    private static ResponseEntity<String> respond(Response response, URI seen) {
+        return switch (response) {
             case DONE, SWALLOWED -> ResponseEntity.ok("done");
             case FAILED -> throw new PlannedException("end of a call");
             case CONFLICT -> throw new ResponseStatusException(HttpStatus.CONFLICT, "end of a call");

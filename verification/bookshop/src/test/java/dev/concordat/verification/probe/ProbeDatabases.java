@@ -4,7 +4,7 @@ import dev.concordat.verification.counter.Counter;
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -31,18 +31,18 @@ final class ProbeDatabases implements AutoCloseable {
      * Creates the databases.
      *
      * @param prefix the prefix of their names
-     * @param repertoire determines whether some are on MariaDB, and there is a broker
+     * @param planOptions determines whether some are on MariaDB, and there is a broker
      */
-    ProbeDatabases(Site site, String prefix, List<Service> services, Repertoire repertoire) {
-        boolean isMixed = repertoire.isMixed();
-        isTicketShop = repertoire.isTicketShop();
+    ProbeDatabases(SharedServers sharedServers, String prefix, List<Service> services, PlanOptions planOptions) {
+        boolean isMixed = planOptions.isMixed();
+        isTicketShop = planOptions.isTicketShop();
         mixed = isMixed ? Optional.of(new MixedServers()) : Optional.empty();
-        site.createRole(Writes.ROLE);
+        sharedServers.createRole(Writes.ROLE);
         for (Service service : services) {
             for (Store store : Store.values()) {
                 String name = (prefix + "_" + service + "_" + store).toLowerCase(Locale.ROOT);
                 Place place = new Place(service, store);
-                Database postgres = database(site, name);
+                Database postgres = database(sharedServers, name);
                 databases.put(
                         place,
                         isMixed && MixedServers.isMariaDb(place)
@@ -52,9 +52,9 @@ final class ProbeDatabases implements AutoCloseable {
         }
     }
 
-    private static Database database(Site site, String name) {
-        Database database = site.createDatabase(name);
-        Site.execute(
+    private static Database database(SharedServers sharedServers, String name) {
+        Database database = sharedServers.createDatabase(name);
+        SharedServers.execute(
                 database,
                 "create table marker (id bigint generated always as identity primary key, run text, mark text)",
                 "create index on marker (run)",
@@ -126,7 +126,7 @@ final class ProbeDatabases implements AutoCloseable {
                 .distinct()
                 .forEach(service -> counters.put(
                         service,
-                        Integer.valueOf(Site.query(at(service, Store.DEFAULT), Counter.VALUE)
+                        Integer.valueOf(SharedServers.query(at(service, Store.DEFAULT), Counter.VALUE)
                                 .getFirst())));
         return counters;
     }

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs generated applications in a {@linkplain ProbeBed deployed setup}, with a real PostgreSQL and a real coordinator.
+ * Runs generated applications in a {@linkplain ProbeTestBed deployed setup}, with a real PostgreSQL and a real coordinator.
  * Every row must match its decision, nothing may be prepared 10 s later, and no update may be lost.
  */
 @Tag("long")
@@ -29,36 +29,36 @@ class ProbeIT {
 
     @Test
     void rowsOfGeneratedTransactionsMatchTheirDecisions() throws IOException {
-        run("probe", Repertoire.chosen(), seeds());
+        run("probe", PlanOptions.chosen(), seeds());
     }
 
     @Test
     void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
         run(
                 "mixed",
-                Repertoire.mixed(),
+                PlanOptions.mixed(),
                 LongStream.rangeClosed(1, BATCH).boxed().toList());
     }
 
-    private static void run(String prefix, Repertoire repertoire, List<Long> seeds) throws IOException {
-        assertThat(repertoire.isTicketShop())
+    private static void run(String prefix, PlanOptions planOptions, List<Long> seeds) throws IOException {
+        assertThat(planOptions.isTicketShop())
                 .as("only ProbeKillsIT runs the ticket shop")
                 .isFalse();
         long start = System.nanoTime();
-        List<Probe.Run> wrong = new ArrayList<>();
+        List<Probe.Run> violations = new ArrayList<>();
         int committed = 0;
-        try (ProbeBed bed = new ProbeBed(prefix, repertoire)) {
+        try (ProbeTestBed bed = new ProbeTestBed(prefix, planOptions)) {
             Probe probe = new Probe(bed);
             long ready = System.nanoTime();
             for (int from = 0; from < seeds.size(); from += BATCH) {
                 List<Plan> plans = seeds.subList(from, Math.min(from + BATCH, seeds.size())).stream()
-                        .map(seed -> new PlanDraw(seed, repertoire).draw())
+                        .map(seed -> new PlanGenerator(seed, planOptions).generate())
                         .toList();
                 List<Probe.Run> runs = from % RESTART_EVERY == BATCH ? probe.runWithRestart(plans) : probe.run(plans);
                 runs.stream().filter(run -> !run.violations().isEmpty()).forEach(run -> {
                     // Shrinking may take minutes, and an interrupted test would lose the seed.
-                    LOG.error("Plan violates the oracle: {}", run.told());
-                    wrong.add(run);
+                    LOG.error("Plan violates the oracle: {}", run.describe());
+                    violations.add(run);
                 });
                 committed += (int) runs.stream().filter(Probe.Run::returned).count();
             }
@@ -66,11 +66,11 @@ class ProbeIT {
                     "{} plans, {} of them committed, {} wrong, in {} s after {} s of starting",
                     seeds.size(),
                     committed,
-                    wrong.size(),
+                    violations.size(),
                     (System.nanoTime() - ready) / 1_000_000_000,
                     (ready - start) / 1_000_000_000);
-            assertThat(wrong)
-                    .withFailMessage(() -> report(probe, repertoire, wrong))
+            assertThat(violations)
+                    .withFailMessage(() -> report(probe, planOptions, violations))
                     .isEmpty();
         }
         // A run with only aborts could not detect a lost row.
@@ -87,11 +87,11 @@ class ProbeIT {
         return LongStream.range(first, first + runs).boxed().toList();
     }
 
-    private static String report(Probe probe, Repertoire repertoire, List<Probe.Run> wrong) {
-        StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
-                + wrong.stream().map(run -> run.plan().seed()).toList());
-        Probe.Run first = wrong.getFirst();
-        Plan smallest = new Shrinking(
+    private static String report(Probe probe, PlanOptions planOptions, List<Probe.Run> violations) {
+        StringBuilder text = new StringBuilder(violations.size() + " plans went wrong, seeds "
+                + violations.stream().map(run -> run.plan().seed()).toList());
+        Probe.Run first = violations.getFirst();
+        Plan smallest = new PlanShrinker(
                         plan -> !probe.run(List.of(plan))
                                 .getFirst()
                                 .violations()
@@ -99,14 +99,14 @@ class ProbeIT {
                         SHRINKING_TRIALS)
                 .smallest(first.plan());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
-                .append(repertoire.isMixed() ? " -Dprobe.repertoire=mixed" : "")
+                .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(" -Dprobe.seed=")
                 .append(first.plan().seed())
                 .append("\n")
-                .append(first.told())
+                .append(first.describe())
                 .append("\n\nAs small as it still fails:\n")
                 .append(smallest.printed());
-        wrong.stream().skip(1).limit(20).forEach(run -> text.append("\n\n").append(run.told()));
+        violations.stream().skip(1).limit(20).forEach(run -> text.append("\n\n").append(run.describe()));
         return text.append('\n').toString();
     }
 }

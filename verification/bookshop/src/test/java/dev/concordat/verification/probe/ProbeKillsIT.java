@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import dev.concordat.verification.probe.Death.Victim;
+import dev.concordat.verification.probe.KillPlan.Victim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,27 +41,27 @@ class ProbeKillsIT {
 
     private final List<Long> seeds = seeds();
     private final List<Plan> generated =
-            seeds.stream().map(Repertoire.chosen()::plan).toList();
+            seeds.stream().map(PlanOptions.chosen()::plan).toList();
     private final Map<TicketOperation, Integer> committedOperations = new EnumMap<>(TicketOperation.class);
-    private final List<Probe.Run> wrong = new ArrayList<>();
+    private final List<Probe.Run> violations = new ArrayList<>();
     private int plans;
     private int committed;
 
     @Test
     void transactionsStayAtomicWhenAnyProcessIsKilled() throws Exception {
         long start = System.nanoTime();
-        try (KillsBed bed = new KillsBed(generated)) {
+        try (KillTestBed bed = new KillTestBed(generated)) {
             LOG.warn("started in {} s", seconds(start));
-            KillSchedule schedule = new KillSchedule(Repertoire.chosen(), INTERVAL, seeds.getFirst(), bed::awaitWhole);
+            KillSchedule schedule = new KillSchedule(PlanOptions.chosen(), INTERVAL, seeds.getFirst(), bed::awaitAllReady);
             runAll(bed, schedule);
-            assertAll(() -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(), () -> assertThat(wrong)
+            assertAll(() -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(), () -> assertThat(violations)
                     .withFailMessage(() -> report(schedule))
                     .isEmpty());
             await().atMost(REST).untilAsserted(() -> assertThat(bed.open()).isEmpty());
             // A run with only aborts could not detect a lost row, and one without kills would add no coverage.
             assertThat(committed).isGreaterThan(plans / 10);
             assertThat(schedule.kills()).anyMatch(kill -> kill.run().isPresent());
-            if (Repertoire.chosen().isTicketShop() && plans >= ENOUGH_FOR_EVERY_OPERATION) {
+            if (PlanOptions.chosen().isTicketShop() && plans >= ENOUGH_FOR_EVERY_OPERATION) {
                 LOG.warn("committed operations: {}", committedOperations);
                 assertThat(committedOperations)
                         .containsOnlyKeys(EnumSet.complementOf(EnumSet.of(TicketOperation.RESERVE_SOLD_OUT)));
@@ -69,7 +69,7 @@ class ProbeKillsIT {
         }
     }
 
-    private void runAll(KillsBed bed, KillSchedule schedule) throws Exception {
+    private void runAll(KillTestBed bed, KillSchedule schedule) throws Exception {
         long start = System.nanoTime();
         Queue<Future<List<Probe.Run>>> outcomes = new ArrayDeque<>();
         try (KillsProbe probe = new KillsProbe(bed, schedule)) {
@@ -92,8 +92,8 @@ class ProbeKillsIT {
 
     private void count(List<Probe.Run> runs) {
         runs.stream().filter(run -> !run.violations().isEmpty()).forEach(run -> {
-            wrong.add(run);
-            LOG.error("{}", run.told());
+            violations.add(run);
+            LOG.error("{}", run.describe());
         });
         runs.stream()
                 .flatMap(TicketOperation::committedIn)
@@ -105,14 +105,14 @@ class ProbeKillsIT {
     }
 
     private void log(KillSchedule schedule, long start) {
-        Map<Victim, List<Moment>> killed = new EnumMap<>(Victim.class);
+        Map<Victim, List<KillPoint>> killed = new EnumMap<>(Victim.class);
         List<String> spared = new ArrayList<>();
         for (Kill kill : schedule.kills()) {
             if (kill.run().isPresent()) {
-                killed.computeIfAbsent(kill.death().victim(), victim -> new ArrayList<>())
-                        .add(kill.death().moment());
+                killed.computeIfAbsent(kill.plan().victim(), victim -> new ArrayList<>())
+                        .add(kill.plan().moment());
             } else {
-                spared.add(kill.death().told());
+                spared.add(kill.plan().describe());
             }
         }
         LOG.warn(
@@ -122,7 +122,7 @@ class ProbeKillsIT {
                 schedule.kills().size() - spared.size(),
                 killed,
                 spared,
-                wrong.size(),
+                violations.size(),
                 seconds(start));
     }
 
@@ -141,20 +141,20 @@ class ProbeKillsIT {
     }
 
     private String report(KillSchedule schedule) {
-        StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
-                + wrong.stream().map(run -> run.plan().seed()).toList());
+        StringBuilder text = new StringBuilder(violations.size() + " plans went wrong, seeds "
+                + violations.stream().map(run -> run.plan().seed()).toList());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
-                .append(" -Dprobe.repertoire=" + System.getProperty(Repertoire.PROPERTY, "whole"))
+                .append(" -Dprobe.repertoire=" + System.getProperty(PlanOptions.PROPERTY, "whole"))
                 .append(" -Dit.test=ProbeKillsIT -Dprobe.kills=%d -Dprobe.first=%d -Dprobe.kills.runs=%d\n"
                         .formatted(
                                 INTERVAL,
-                                Math.max(0, (wrong.getFirst().plan().seed() - 1) / INTERVAL - 1) * INTERVAL + 1,
+                                Math.max(0, (violations.getFirst().plan().seed() - 1) / INTERVAL - 1) * INTERVAL + 1,
                                 3 * INTERVAL));
         schedule.kills().forEach(kill -> kill.run().ifPresent(run -> text.append('\n')
-                .append(kill.death().told())
+                .append(kill.plan().describe())
                 .append(", in run ")
                 .append(run)));
-        wrong.stream().limit(20).forEach(run -> text.append("\n\n").append(run.told()));
+        violations.stream().limit(20).forEach(run -> text.append("\n\n").append(run.describe()));
         return text.append('\n').toString();
     }
 }

@@ -21,7 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Import(ProbeService.Begin.class)
 class ProbeService {
 
-    /** The system property with the port of the {@link Desk}. */
+    /** The system property with the port of the {@link EventServer}. */
     private static final String DESK = "probe.desk";
     /** The system property with the instance name, which stays the same across restarts. */
     private static final String PLACE = "probe.place";
@@ -32,13 +32,13 @@ class ProbeService {
     }
 
     /** Returns the JVM options that connect such a process to the probe. */
-    static List<String> options(Desk desk, String place) {
+    static List<String> options(EventServer eventServer, String place) {
         return List.of(
-                "-D" + DESK + "=" + desk.port(),
+                "-D" + DESK + "=" + eventServer.port(),
                 "-D" + PLACE + "=" + place,
-                "-D" + Repertoire.PROPERTY + "=" + System.getProperty(Repertoire.PROPERTY, "whole"),
-                "-D" + FaultyWays.PORT_PROPERTY + "=" + FaultyWays.PORT,
-                "-D" + FaultyWays.NOBODY_PROPERTY + "=" + FaultyWays.NOBODY);
+                "-D" + PlanOptions.PROPERTY + "=" + System.getProperty(PlanOptions.PROPERTY, "whole"),
+                "-D" + FaultInjectingProxy.PORT_PROPERTY + "=" + FaultInjectingProxy.PORT,
+                "-D" + FaultInjectingProxy.CLOSED_PORT_PROPERTY + "=" + FaultInjectingProxy.CLOSED_PORT);
     }
 
     /** Returns the name of one incarnation of an instance. */
@@ -47,22 +47,22 @@ class ProbeService {
     }
 
     @Bean
-    static Line desk() {
-        Line line = new Line(
+    static EventClient desk() {
+        EventClient eventClient = new EventClient(
                 Integer.getInteger(DESK),
                 name(System.getProperty(PLACE, ""), ProcessHandle.current().pid()));
-        Runs.keptAt(line);
-        return line;
+        Runs.reportTo(eventClient);
+        return eventClient;
     }
 
     @Bean
     static PhaseTwo phaseTwo(
             ResourceRegistry resources,
             ObjectProvider<OutcomeListener> listeners,
-            Line desk,
+            EventClient desk,
             ConcordatProperties properties) {
         return new PhaseTwo(
-                new PhaseTwoMoments(
+                new PhaseTwoKillPoints(
                         resources,
                         SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain,
                         desk),
@@ -81,7 +81,7 @@ class ProbeService {
 
         @PostMapping("/begin/{run}/{seed}")
         void begin(@PathVariable("run") String run, @PathVariable("seed") long seed) {
-            interpreter.run(Repertoire.chosen().plan(seed), Runs.of(run));
+            interpreter.run(PlanOptions.chosen().plan(seed), Runs.of(run));
         }
 
         @GetMapping("/actuator/health/readiness")

@@ -5,20 +5,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of runs in flight for this JVM's services. Their events are recorded locally, or at the {@link Desk} in
+ * The registry of runs in flight for this JVM's services. Their events are recorded locally, or at the {@link EventServer} in
  * another process.
  */
 final class Runs {
 
     private static final Map<String, Journal> JOURNALS = new ConcurrentHashMap<>();
 
-    private static volatile @Nullable Line desk;
+    private static volatile @Nullable EventClient eventClient;
 
     private Runs() {}
 
-    /** Sends all further events of this process to a remote {@link Desk}. */
-    static void keptAt(Line line) {
-        desk = line;
+    /** Sends all further events of this process to a remote {@link EventServer}. */
+    static void reportTo(EventClient line) {
+        eventClient = line;
     }
 
     static void begin(Journal journal) {
@@ -30,17 +30,17 @@ final class Runs {
     }
 
     /** Reports a moment of a TCC branch or message, if this process can be killed. */
-    static void reached(Moment moment, String run, String mark) {
-        Line line = desk;
+    static void reached(KillPoint killPoint, String run, String mark) {
+        EventClient line = eventClient;
         if (line != null) {
-            line.say(new Word.Effect(moment, run, mark));
+            line.send(new EventMessage.Effect(killPoint, run, mark));
         }
     }
 
-    static Notes of(String run) {
-        Line line = desk;
+    static RunRecorder of(String run) {
+        EventClient line = eventClient;
         if (line != null) {
-            return new RemoteNotes(run, line);
+            return new RemoteRunRecorder(run, line);
         }
         Journal journal = JOURNALS.get(run);
         if (journal == null) {

@@ -10,25 +10,25 @@ final class SequentialIncrements {
 
     private static final int PER_RUN = 10;
 
-    private final ProbeBed bed;
+    private final ProbeTestBed bed;
     private int committed;
 
-    SequentialIncrements(ProbeBed bed) {
+    SequentialIncrements(ProbeTestBed bed) {
         this.bed = bed;
     }
 
     /**
      * Runs a series of increments.
      *
-     * @param calm whether all services stay up, so that every transaction must commit
+     * @param faultFree whether all services stay up, so that every transaction must commit
      */
-    synchronized void run(boolean calm) {
+    synchronized void run(boolean faultFree) {
         for (int i = 0; i < PER_RUN; i++) {
             try {
                 bed.increment();
                 committed++;
             } catch (RestClientException | GlobalTransactionAbortedException e) {
-                if (calm) {
+                if (faultFree) {
                     throw e;
                 }
             }

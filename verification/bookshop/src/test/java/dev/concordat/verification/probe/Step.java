@@ -21,7 +21,7 @@ sealed interface Step extends Serializable {
     }
 
     /** Writes one row, in the enclosing local transaction if there is one. */
-    record Write(Store store, Means means) implements Step {
+    record Write(Store store, WriteMethod means) implements Step {
         @Override
         public boolean isHarmless() {
             return means.harmless;
@@ -32,23 +32,23 @@ sealed interface Step extends Serializable {
      * A local transaction.
      *
      * @param store the database
-     * @param border the propagation
+     * @param boundary the propagation
      * @param steps the work inside the transaction
      * @param end how the transaction ends
      * @param caught whether the caller continues after a failure
      */
-    record Local(Store store, Border border, List<Step> steps, End end, boolean caught) implements Step {
+    record Local(Store store, Boundary boundary, List<Step> steps, End end, boolean caught) implements Step {
         public Local {
             steps = List.copyOf(steps);
         }
 
         @Override
         public boolean isHarmless() {
-            return end == End.RETURN && border != Border.READ_ONLY;
+            return end == End.RETURN && boundary != Boundary.READ_ONLY;
         }
 
         Local ending(End other) {
-            return new Local(store, border, steps, other, caught);
+            return new Local(store, boundary, steps, other, caught);
         }
     }
 
@@ -57,14 +57,14 @@ sealed interface Step extends Serializable {
      *
      * @param service the callee
      * @param client the HTTP client
-     * @param way the network fault, if any
+     * @param networkFault the network fault, if any
      * @param handler the kind of controller method
      * @param steps the steps that the callee executes
-     * @param answer the callee's response
+     * @param response the callee's response
      * @param caught whether the caller continues after a failure
      */
     record Call(
-            Service service, Client client, Way way, Handler handler, List<Step> steps, Answer answer, boolean caught)
+            Service service, Client client, NetworkFault networkFault, Handler handler, List<Step> steps, Response response, boolean caught)
             implements Step {
         public Call {
             steps = List.copyOf(steps);
@@ -72,17 +72,17 @@ sealed interface Step extends Serializable {
 
         @Override
         public boolean isHarmless() {
-            return way == Way.DIRECT && answer == Answer.DONE;
+            return networkFault == NetworkFault.DIRECT && response == Response.DONE;
         }
 
-        Call answering(Answer other) {
-            return new Call(service, client, way, handler, steps, other, caught);
+        Call withResponse(Response other) {
+            return new Call(service, client, networkFault, handler, steps, other, caught);
         }
     }
 
     /** Runs each step in its own thread and waits for all of them. */
-    record Together(Threads threads, List<Step> steps) implements Step {
-        public Together {
+    record Parallel(Threads threads, List<Step> steps) implements Step {
+        public Parallel {
             steps = List.copyOf(steps);
         }
 
@@ -93,7 +93,7 @@ sealed interface Step extends Serializable {
     }
 
     /** A step that fails on the first attempt and is retried. */
-    record Again(Step step) implements Step {
+    record Retry(Step step) implements Step {
         @Override
         public List<Step> steps() {
             return List.of(step);
@@ -112,8 +112,8 @@ sealed interface Step extends Serializable {
      * @param steps the work inside the scope
      * @param fails whether the scope throws at its end, which its caller catches
      */
-    record Apart(Scope scope, List<Step> steps, boolean fails) implements Step {
-        public Apart {
+    record SeparateScope(Scope scope, List<Step> steps, boolean fails) implements Step {
+        public SeparateScope {
             steps = List.copyOf(steps);
         }
 
@@ -151,7 +151,7 @@ sealed interface Step extends Serializable {
     }
 
     /** How a row is written. */
-    enum Means {
+    enum WriteMethod {
         JDBC(true),
         JPA(true),
         BATCH(true),
@@ -169,7 +169,7 @@ sealed interface Step extends Serializable {
         AUTO_COMMIT(false),
         /** Outside of a local transaction, by {@code select} of a function. */
         AUTO_COMMIT_FUNCTION(false),
-        /** The first of the means that only {@linkplain Repertoire#mixed() mixed} plans use. */
+        /** The first of the means that only {@linkplain PlanOptions#mixed() mixed} plans use. */
         MYBATIS(true),
         /** A message that is sent in a local transaction. */
         MESSAGE(true),
@@ -184,7 +184,7 @@ sealed interface Step extends Serializable {
 
         final boolean harmless;
 
-        Means(boolean harmless) {
+        WriteMethod(boolean harmless) {
             this.harmless = harmless;
         }
 
@@ -208,7 +208,7 @@ sealed interface Step extends Serializable {
     }
 
     /** Spring's propagation of a local transaction. */
-    enum Border {
+    enum Boundary {
         REQUIRED,
         REQUIRES_NEW,
         NESTED,
@@ -247,9 +247,9 @@ sealed interface Step extends Serializable {
     }
 
     /** The network fault that a call suffers, if any. */
-    enum Way {
+    enum NetworkFault {
         DIRECT,
-        ANSWER_LOST,
+        RESPONSE_LOST,
         /** The callee executes the call, and a proxy returns 502. */
         BAD_GATEWAY,
         /** A proxy sends the call twice and returns the first response. */
@@ -267,7 +267,7 @@ sealed interface Step extends Serializable {
     }
 
     /** The response that a callee returns after its work. */
-    enum Answer {
+    enum Response {
         DONE,
         /** 500. */
         FAILED,

@@ -32,10 +32,10 @@ class TicketDriver {
         this.loyalty = loyalty;
     }
 
-    void execute(Step.Ticketing step, Service self, Unit unit, Notes notes, Runnable innerSteps) {
-        Function<Store, String> marks = store -> notes.write(unit, new Place(self, store));
+    void execute(Step.Ticketing step, Service self, Unit unit, RunRecorder runRecorder, Runnable innerSteps) {
+        Function<Store, String> marks = store -> runRecorder.write(unit, new Place(self, store));
         Function<Store, String> events =
-                store -> String.join(" ", notes.run(), marks.apply(store), self.name(), store.name());
+                store -> String.join(" ", runRecorder.run(), marks.apply(store), self.name(), store.name());
         String mark = marks.apply(step.operation().store());
         switch (step.operation()) {
             case SELL -> tickets.sell(mark);
@@ -61,17 +61,17 @@ class TicketDriver {
 
         @Override
         public void tried(String mark) {
-            Runs.reached(Moment.TCC_TRY, Journal.runOf(mark), mark);
+            Runs.reached(KillPoint.TCC_TRY, Journal.runOf(mark), mark);
         }
 
         @Override
         public void confirmed(String mark) {
-            Runs.reached(Moment.TCC_CONFIRM, Journal.runOf(mark), mark);
+            Runs.reached(KillPoint.TCC_CONFIRM, Journal.runOf(mark), mark);
         }
 
         @Override
         public void cancelled(String mark) {
-            Runs.reached(Moment.TCC_CANCEL, Journal.runOf(mark), mark);
+            Runs.reached(KillPoint.TCC_CANCEL, Journal.runOf(mark), mark);
         }
     }
 }

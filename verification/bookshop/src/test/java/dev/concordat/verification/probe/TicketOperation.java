@@ -36,7 +36,7 @@ enum TicketOperation {
         History history = run.history();
         return history.units().stream()
                 .filter(unit -> run.returned()
-                        && Belonging.of(unit).units().stream()
+                        && EnclosingUnits.of(unit).units().stream()
                                 .allMatch(each -> history.ended().getOrDefault(each.number(), false)))
                 .flatMap(unit ->
                         Stream.of(values()).filter(operation -> operation.name().equals(unit.what())));

@@ -1,16 +1,16 @@
 package dev.concordat.verification.probe;
 
 import dev.concordat.verification.probe.History.Place;
-import dev.concordat.verification.probe.Step.Answer;
-import dev.concordat.verification.probe.Step.Border;
+import dev.concordat.verification.probe.Step.Response;
+import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.Client;
 import dev.concordat.verification.probe.Step.End;
 import dev.concordat.verification.probe.Step.Handler;
-import dev.concordat.verification.probe.Step.Means;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Scope;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.probe.Step.Way;
+import dev.concordat.verification.probe.Step.NetworkFault;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +60,7 @@ final class TicketPlans {
             case 4 ->
                 new Step.Local(
                         Store.DEFAULT,
-                        Border.REQUIRED,
+                        Boundary.REQUIRED,
                         upTo(3, this::inLocalTransaction),
                         oneIn(10) ? End.THROW : End.RETURN,
                         false);
@@ -74,17 +74,17 @@ final class TicketPlans {
         return new Step.Call(
                 callee,
                 Client.REST_CLIENT,
-                oneIn(10) ? any(List.of(Way.ANSWER_LOST, Way.BAD_GATEWAY)) : Way.DIRECT,
+                oneIn(10) ? any(List.of(NetworkFault.RESPONSE_LOST, NetworkFault.BAD_GATEWAY)) : NetworkFault.DIRECT,
                 Handler.PLAIN,
                 upTo(2, () -> step(callee, depth + 1)),
-                oneIn(8) ? Answer.CONFLICT : Answer.DONE,
+                oneIn(8) ? Response.CONFLICT : Response.DONE,
                 !oneIn(3));
     }
 
     /** Generates work that commits by itself, and so must not flush the request's persistence context. */
     private Step whileTicketIsUnsaved(int depth) {
         if (oneIn(6)) {
-            return new Step.Apart(
+            return new Step.SeparateScope(
                     oneIn(2) ? Scope.REQUIRES_NEW : Scope.NOT_SUPPORTED,
                     List.of(operation(TicketOperation.SELL)),
                     false);
@@ -96,7 +96,7 @@ final class TicketPlans {
     private Step inLocalTransaction() {
         return switch (random.nextInt(6)) {
             case 0 -> operation(TicketOperation.GIVE_AWAY);
-            case 1 -> new Step.Write(Store.DEFAULT, Means.MESSAGE);
+            case 1 -> new Step.Write(Store.DEFAULT, WriteMethod.MESSAGE);
             case 2, 3 -> operation(any(TRIES));
             default -> write();
         };
@@ -108,7 +108,7 @@ final class TicketPlans {
 
     private Step tryOrMessage() {
         if (oneIn(5)) {
-            return new Step.Write(Store.DEFAULT, Means.LONE_MESSAGE);
+            return new Step.Write(Store.DEFAULT, WriteMethod.LONE_MESSAGE);
         }
         return operation(oneIn(15) ? TicketOperation.RESERVE_SOLD_OUT : any(TRIES));
     }

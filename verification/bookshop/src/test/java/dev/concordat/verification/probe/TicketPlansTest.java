@@ -25,17 +25,17 @@ class TicketPlansTest {
 
     @Test
     void twoRoundsOfKillsCoverEveryMomentAndVictim() {
-        List<Death> kills = LongStream.range(0, 2L * Moment.values().length)
-                .mapToObj(number -> Death.numbered(number, Repertoire.tickets()))
+        List<KillPlan> kills = LongStream.range(0, 2L * KillPoint.values().length)
+                .mapToObj(number -> KillPlan.numbered(number, PlanOptions.tickets()))
                 .toList();
 
-        assertThat(kills).extracting(Death::moment).contains(Moment.values());
-        assertThat(kills).extracting(Death::victim).contains(Death.Victim.values());
+        assertThat(kills).extracting(KillPlan::moment).contains(KillPoint.values());
+        assertThat(kills).extracting(KillPlan::victim).contains(KillPlan.Victim.values());
     }
 
     private static List<Plan> plans() {
         return LongStream.rangeClosed(1, 200)
-                .mapToObj(Repertoire.tickets()::plan)
+                .mapToObj(PlanOptions.tickets()::plan)
                 .toList();
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.verification.probe;
 
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.tickets.sales.Loyalty;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class TicketTables {
     TicketTables(Map<Place, Database> databases, List<Plan> plans) {
         this.databases = databases;
         databases.forEach((place, database) -> tables(place)
-                .forEach(table -> Site.execute(
+                .forEach(table -> SharedServers.execute(
                         database,
                         "create table " + table + " (id serial primary key, version bigint, tenant varchar(20),"
                                 + " reference varchar(40), state varchar(20))",
@@ -63,7 +63,7 @@ final class TicketTables {
     /** Returns the accounts that have lost an update. */
     List<String> wrongBalances() {
         return sales().flatMap(database ->
-                        Site.query(database, WRONG_BALANCES).stream().map(account -> database.name() + ": " + account))
+                        SharedServers.query(database, WRONG_BALANCES).stream().map(account -> database.name() + ": " + account))
                 .toList();
     }
 
@@ -72,11 +72,11 @@ final class TicketTables {
                 .map(table ->
                         "select concat_ws('/', reference, state, tenant) from " + table + " where state <> 'draft'")
                 .collect(Collectors.joining(" union all "));
-        return query.isEmpty() ? List.of() : Site.query(database, query);
+        return query.isEmpty() ? List.of() : SharedServers.query(database, query);
     }
 
     private static void createAccounts(Database database) {
-        Site.execute(
+        SharedServers.execute(
                 database,
                 "alter table posting add account varchar(20)",
                 "create table account (id serial primary key, tenant varchar(20), name varchar(20), balance bigint)");
@@ -97,7 +97,7 @@ final class TicketTables {
     private static void insert(Database database, String target, Stream<String> rows) {
         String values = rows.collect(Collectors.joining(", "));
         if (!values.isEmpty()) {
-            Site.execute(database, "insert into " + target + " values " + values);
+            SharedServers.execute(database, "insert into " + target + " values " + values);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.Means;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Store;
 import jakarta.persistence.EntityManager;
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Writes rows with each of the {@link Means}. */
+/** Writes rows with each of the {@link WriteMethod}. */
 @Component
 class Writes {
 
@@ -43,12 +43,12 @@ class Writes {
         this.mixed = mixed;
     }
 
-    void write(Store store, Means means, String run, String mark) {
+    void write(Store store, WriteMethod writeMethod, String run, String mark) {
         JdbcTemplate database = jdbc(store);
-        if (isMariaDb(store) && writeMariaDb(database, means, run, mark)) {
+        if (isMariaDb(store) && writeMariaDb(database, writeMethod, run, mark)) {
             return;
         }
-        switch (means) {
+        switch (writeMethod) {
             case JDBC, AUTO_COMMIT -> database.update(INSERT, run, mark);
             case JPA -> entities.persist(new Marker(run, mark));
             case BATCH -> database.batchUpdate(INSERT, List.of(new Object[][] {{run, mark}}));
@@ -70,14 +70,14 @@ class Writes {
             }
             case MYBATIS -> mixed.getObject().insert(database, run, mark);
             case MESSAGE, LONE_MESSAGE -> mixed.getObject().send(store, run, mark);
-            case TCC, TCC_FAILING -> mixed.getObject().reserve(run, mark, !means.harmless);
-            case EXTERNAL_TCC, EXTERNAL_TCC_FAILING -> mixed.getObject().charge(run, mark, !means.harmless);
+            case TCC, TCC_FAILING -> mixed.getObject().reserve(run, mark, !writeMethod.harmless);
+            case EXTERNAL_TCC, EXTERNAL_TCC_FAILING -> mixed.getObject().charge(run, mark, !writeMethod.harmless);
         }
     }
 
     /** Returns false for means that do not depend on the database. A procedure and REPLACE stand in for SET LOCAL. */
-    private static boolean writeMariaDb(JdbcTemplate database, Means means, String run, String mark) {
-        switch (means) {
+    private static boolean writeMariaDb(JdbcTemplate database, WriteMethod writeMethod, String run, String mark) {
+        switch (writeMethod) {
             case JDBC, AUTO_COMMIT -> database.update(MixedWrites.INSERT, run, mark);
             case BATCH -> database.batchUpdate(MixedWrites.INSERT, List.of(new Object[][] {{run, mark}}));
             case FUNCTION, AUTO_COMMIT_FUNCTION -> database.query("select put(?, ?)", row -> {}, run, mark);

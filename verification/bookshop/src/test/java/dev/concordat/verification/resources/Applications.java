@@ -1,7 +1,7 @@
 package dev.concordat.verification.resources;
 
 import dev.concordat.verification.site.Deployment;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ public final class Applications {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
         settings.put("spring.main.web-application-type", "none");
-        settings.put("concordat.coordinator.urls", Site.shared().coordinator().toString());
+        settings.put("concordat.coordinator.urls", SharedServers.shared().coordinator().toString());
         settings.put("spring.autoconfigure.exclude", excluded(name -> database != null && name.contains(".jdbc.auto")));
         if (database != null) {
             settings.put("spring.datasource.url", database.url());
@@ -61,7 +61,7 @@ public final class Applications {
     /** Returns the body of a GET at the shared coordinator. */
     static String get(String path) {
         try (InputStream body =
-                Site.shared().coordinator().resolve(path).toURL().openStream()) {
+                SharedServers.shared().coordinator().resolve(path).toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -70,7 +70,7 @@ public final class Applications {
 
     /** Runs a command of the coordinator's jar against the shared coordinator, and returns its output on one line. */
     static String command(String... arguments) throws IOException {
-        return command(Site.shared().coordinator(), Map.of(), arguments);
+        return command(SharedServers.shared().coordinator(), Map.of(), arguments);
     }
 
     static String command(URI coordinator, Map<String, String> environment, String... arguments) throws IOException {
@@ -78,7 +78,7 @@ public final class Applications {
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
-                Site.coordinator("command", List.of(), coordinator).jar().toString()));
+                SharedServers.coordinator("command", List.of(), coordinator).jar().toString()));
         line.addAll(List.of(arguments));
         line.add("--coordinator=" + coordinator);
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);

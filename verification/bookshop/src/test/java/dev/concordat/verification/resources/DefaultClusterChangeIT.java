@@ -13,10 +13,10 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.SingleNodeCluster;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,11 +48,11 @@ class DefaultClusterChangeIT {
     private Path data;
 
     private final long begun = System.currentTimeMillis();
-    private final Database database = Site.shared().createDatabase("default_change_" + begun);
+    private final Database database = SharedServers.shared().createDatabase("default_change_" + begun);
 
     @Test
     void finishesHeldMessagesAndCustomResourcesWithNewAndOlderKeys() throws IOException {
-        try (ProcessLeash leash = ProcessLeash.around(Files.createDirectory(data.resolve("leash")))) {
+        try (ProcessReaper leash = ProcessReaper.start(Files.createDirectory(data.resolve("leash")))) {
             JavaProcess one = SingleNodeCluster.start("one", data, leash);
             JavaProcess two = SingleNodeCluster.start("two", data, leash);
             one.awaitReady();
@@ -76,10 +76,10 @@ class DefaultClusterChangeIT {
             try (ConfigurableApplicationContext service = Applications.start(changed, ResourcesIT.Beans.class)) {
                 await().atMost(LIMIT).untilAsserted(() -> {
                     assertThat(service.getBean(FileResource.class).texts()).containsExactlyInAnyOrder("older", "new");
-                    assertThat(Site.query(database, "select destination from concordat_outbox where held_by is null"))
+                    assertThat(SharedServers.query(database, "select destination from concordat_outbox where held_by is null"))
                             .containsExactlyInAnyOrder("older", "new");
                 });
-                assertThat(Site.query(database, "select kind || ' ' || coordinator from concordat_fence"))
+                assertThat(SharedServers.query(database, "select kind || ' ' || coordinator from concordat_fence"))
                         .containsExactly("work one", "work one");
             }
         }
@@ -88,7 +88,7 @@ class DefaultClusterChangeIT {
     @Test
     @Tag("exhaustive")
     void rollingUpgradeKeepsTheOlderKeysAndFinishesBothForms() throws IOException {
-        try (ProcessLeash leash = ProcessLeash.around(Files.createDirectory(data.resolve("leash")))) {
+        try (ProcessReaper leash = ProcessReaper.start(Files.createDirectory(data.resolve("leash")))) {
             JavaProcess one = SingleNodeCluster.start("one", data, leash);
             one.awaitReady();
             Map<String, String> settings = settings("one", one);
@@ -111,7 +111,7 @@ class DefaultClusterChangeIT {
 
                 await().atMost(LIMIT).untilAsserted(() -> {
                     assertThat(files.texts()).containsExactlyInAnyOrder("named", "unnamed");
-                    assertThat(Site.query(database, "select destination from concordat_outbox where held_by is null"))
+                    assertThat(SharedServers.query(database, "select destination from concordat_outbox where held_by is null"))
                             .hasSize(2);
                 });
             }
@@ -154,7 +154,7 @@ class DefaultClusterChangeIT {
 
     /** Also makes the branches overdue, so that an inquiry at the wrong cluster would abort them. */
     private void removeClusterFromKeys(TransactionId older) throws IOException {
-        Site.execute(
+        SharedServers.execute(
                 database,
                 "update concordat_outbox set held_by = replace(held_by, '@one', ''), created_at = now() - interval '1 hour' where destination = 'older'");
         try (Stream<Path> files = Files.list(directory)) {

@@ -11,7 +11,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @SuppressWarnings("deprecation")
 class DeprecatedResourceIT {
 
-    private static final Database DATABASE = Site.shared().createDatabase("deprecated");
+    private static final Database DATABASE = SharedServers.shared().createDatabase("deprecated");
 
     /** Has one expired branch, of which no coordinator knows. */
     static class OwnResource implements BranchResource {
@@ -58,10 +58,10 @@ class DeprecatedResourceIT {
     void injectedBeanReachesTheDatabase() {
         try (ConfigurableApplicationContext service =
                 Applications.start(Applications.settings("injected-resource", DATABASE))) {
-            BranchAnswer answer = service.getBean(BranchResource.class).carryOut(Order.ABORT, new OwnResource().key);
+            BranchAnswer response = service.getBean(BranchResource.class).carryOut(Order.ABORT, new OwnResource().key);
 
-            assertThat(answer.result()).isEqualTo(AbortResult.DONE);
-            assertThat(Site.query(DATABASE, "select kind from concordat_fence where participant = 'injected-resource'"))
+            assertThat(response.result()).isEqualTo(AbortResult.DONE);
+            assertThat(SharedServers.query(DATABASE, "select kind from concordat_fence where participant = 'injected-resource'"))
                     .containsExactly("tombstone");
         }
     }

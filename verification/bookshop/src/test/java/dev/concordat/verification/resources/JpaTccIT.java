@@ -2,7 +2,7 @@ package dev.concordat.verification.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class JpaTccIT extends TccCases {
 
     JpaTccIT() {
         super(
-                Site.shared().createDatabase("jpa_tcc"),
+                SharedServers.shared().createDatabase("jpa_tcc"),
                 "jpa-seats",
                 Map.of(
                         "spring.autoconfigure.exclude",

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -31,13 +31,13 @@ class KilledServiceIT {
     @TempDir
     Path directory;
 
-    private final Database database = Site.shared().createDatabase("killed");
+    private final Database database = SharedServers.shared().createDatabase("killed");
 
     @Test
     void everyKindOfBranchFollowsItsDecisionExactlyOnce() throws IOException {
-        Site.execute(database, Seats.SCHEMA);
+        SharedServers.execute(database, Seats.SCHEMA);
         Path files = Files.createDirectory(directory.resolve("files"));
-        try (ProcessLeash leash = ProcessLeash.around(directory)) {
+        try (ProcessReaper leash = ProcessReaper.start(directory)) {
             JavaProcess coordinator = coordinator(leash);
             Map<String, String> settings = Applications.settings("doomed", database);
             settings.put("concordat.coordinator.urls", coordinator.url().toString());
@@ -47,7 +47,7 @@ class KilledServiceIT {
             settings.put("files", files.toString());
             killWhenStuck(settings, leash);
 
-            String aborted = Site.query(
+            String aborted = SharedServers.query(
                             database, "select transaction_id from concordat_tcc where arguments like '%doomed abort%'")
                     .getFirst();
             await().atMost(ServiceProcess.LIMIT).until(() -> isForgotten(coordinator, aborted));
@@ -59,7 +59,7 @@ class KilledServiceIT {
                             "in-doubt-forgotten")
                     .doesNotContain("prepared-branch-lost");
 
-            try (ConfigurableApplicationContext other = Applications.start(settings, DoomedService.class)) {
+            try (ConfigurableApplicationContext other = Applications.start(settings, HangingService.class)) {
                 FileResource resource = other.getBean(FileResource.class);
                 await().atMost(ServiceProcess.LIMIT)
                         .until(() ->
@@ -74,7 +74,7 @@ class KilledServiceIT {
         }
     }
 
-    private JavaProcess coordinator(ProcessLeash leash) {
+    private JavaProcess coordinator(ProcessReaper leash) {
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
         List<String> arguments = List.of(
                 "--server.port=" + url.getPort(),
@@ -83,15 +83,15 @@ class KilledServiceIT {
                 "--concordat.max-lifetime=" + RETENTION,
                 "--concordat.outcome-retention=" + RETENTION);
         JavaProcess coordinator = new JavaProcess(
-                Site.coordinator("forgetful", arguments, url), Path.of("target/site-logs/forgetful.log"), leash);
+                SharedServers.coordinator("forgetful", arguments, url), Path.of("target/site-logs/forgetful.log"), leash);
         coordinator.start();
         coordinator.awaitReady();
         return coordinator;
     }
 
     /** A confirm, a cancel and an external try have each written their effect, and have not committed it. */
-    private void killWhenStuck(Map<String, String> settings, ProcessLeash leash) {
-        Path jar = ServiceJar.of(DoomedService.class, ServiceJar.classPath(), directory);
+    private void killWhenStuck(Map<String, String> settings, ProcessReaper leash) {
+        Path jar = ServiceJar.of(HangingService.class, ServiceJar.classPath(), directory);
         JavaProcess service = ServiceProcess.start(
                 "doomed", jar, List.of("-D" + Seats.HANGS + "=true"), settings, URI.create("none:doomed"), leash);
         String stuck =
@@ -99,8 +99,8 @@ class KilledServiceIT {
                         + " and query like 'insert into effect%' and state_change < now() - interval '200 milliseconds'";
         await().atMost(ServiceProcess.LIMIT)
                 .failFast("the service exited; see " + service.log(), () -> !service.isAlive())
-                .until(() -> Site.query(database, stuck).size() >= 3
-                        && !Site.query(database, "select 1 from concordat_tcc where state = 'trying'")
+                .until(() -> SharedServers.query(database, stuck).size() >= 3
+                        && !SharedServers.query(database, "select 1 from concordat_tcc where state = 'trying'")
                                 .isEmpty());
         service.kill();
     }
@@ -129,13 +129,13 @@ class KilledServiceIT {
     }
 
     private List<String> openBranches() {
-        return Site.query(
+        return SharedServers.query(
                 database,
                 "select branch from concordat_tcc where state in ('trying', 'tried')"
                         + " union all select gid from pg_prepared_xacts where database = current_database()");
     }
 
     private List<String> effects(String item) {
-        return Site.query(database, "select text from effect where item = '" + item + "' order by text");
+        return SharedServers.query(database, "select text from effect where item = '" + item + "' order by text");
     }
 }

@@ -7,7 +7,7 @@ import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.spi.ParticipantResourceContract;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
@@ -35,7 +35,7 @@ class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantRes
 
     @BeforeAll
     static void start() {
-        Site.execute(DATABASE, "create table item (text varchar(64))");
+        SharedServers.execute(DATABASE, "create table item (text varchar(64))");
         for (MySqlDriver driver : MySqlDriver.values()) {
             Map<String, String> settings = Applications.settings("mysql-contract", driver.of(DATABASE));
             settings.put("concordat.recovery.interval", "100ms");
@@ -68,6 +68,6 @@ class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantRes
 
     @Override
     protected int timesCommitted(String item) {
-        return Collections.frequency(Site.query(DATABASE, "select text from item"), item);
+        return Collections.frequency(SharedServers.query(DATABASE, "select text from item"), item);
     }
 }

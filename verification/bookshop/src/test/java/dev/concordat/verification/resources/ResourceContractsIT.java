@@ -7,7 +7,7 @@ import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.spi.ParticipantResourceContract;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,12 +21,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Runs the SPI's contract against the starter's own resources on PostgreSQL, alternating between two instances. */
 class ResourceContractsIT {
 
-    private static final Database DATABASE = Site.shared().createDatabase("contracts");
+    private static final Database DATABASE = SharedServers.shared().createDatabase("contracts");
     private static final List<ConfigurableApplicationContext> INSTANCES = new ArrayList<>();
 
     @BeforeAll
     static void start() {
-        Site.execute(DATABASE, Seats.SCHEMA);
+        SharedServers.execute(DATABASE, Seats.SCHEMA);
         Map<String, String> settings = Applications.settings("contracts", DATABASE);
         settings.put("concordat.recovery.interval", "100ms");
         settings.put("concordat.recovery.grace", "1h");
@@ -68,7 +68,7 @@ class ResourceContractsIT {
         @Override
         protected int timesCommitted(String item) {
             return Collections.frequency(
-                    Site.query(DATABASE, "select item from effect where text = '" + effect + "'"), item);
+                    SharedServers.query(DATABASE, "select item from effect where text = '" + effect + "'"), item);
         }
     }
 

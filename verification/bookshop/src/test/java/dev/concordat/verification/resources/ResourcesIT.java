@@ -17,7 +17,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,7 +80,7 @@ class ResourcesIT {
         });
 
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> Site.shared().status(id.value()), Optional.of("committed")::equals);
+                .until(() -> SharedServers.shared().status(id.value()), Optional.of("committed")::equals);
         assertThat(files.texts()).containsOnlyOnce("committed");
         assertThat(service.getBean(Beans.class).outcomes).contains(id + "/1.0files true");
     }

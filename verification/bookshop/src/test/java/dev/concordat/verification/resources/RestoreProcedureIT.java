@@ -12,11 +12,11 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,15 +49,15 @@ class RestoreProcedureIT {
     @TempDir
     private Path directory;
 
-    private final Database database = Site.shared().createDatabase("restore_procedure");
+    private final Database database = SharedServers.shared().createDatabase("restore_procedure");
 
     @Test
     void printedStatementsCommitOnlyWhatTheTransactionIncluded(CapturedOutput output) throws Exception {
-        Site.execute(database, Seats.SCHEMA);
+        SharedServers.execute(database, Seats.SCHEMA);
         // The first try fails after its external effect, and the second one's confirm is still due at the restore.
-        Site.execute(
+        SharedServers.execute(
                 database, "insert into fault values ('first charge'), ('first void null'), ('second capture receipt')");
-        try (ProcessLeash leash = ProcessLeash.around(Files.createDirectory(directory.resolve("leash")))) {
+        try (ProcessReaper leash = ProcessReaper.start(Files.createDirectory(directory.resolve("leash")))) {
             JavaProcess original = start("original", leash);
             try (InputStream backup =
                     original.url().resolve("/v1/cluster/backup").toURL().openStream()) {
@@ -79,13 +79,13 @@ class RestoreProcedureIT {
                 assertThat(report).contains("was COMMITTED");
                 assertThat(command(restored, "drained", "--quiet=0s"))
                         .contains("branches with held messages in restore_procedure: 1");
-                STATEMENT.matcher(report).results().forEach(statement -> Site.execute(database, statement.group()));
-                Site.execute(database, "delete from fault");
+                STATEMENT.matcher(report).results().forEach(statement -> SharedServers.execute(database, statement.group()));
+                SharedServers.execute(database, "delete from fault");
 
                 await().atMost(LIMIT).untilAsserted(() -> assertThat(effects())
                         .containsExactlyInAnyOrder(
                                 "kept write", "first void null", "second charge", "second capture receipt"));
-                assertThat(Site.query(database, "select message_id from concordat_outbox"))
+                assertThat(SharedServers.query(database, "select message_id from concordat_outbox"))
                         .isEmpty();
                 assertThat(command(restored, "lost")).contains("None of them is prepared");
             }
@@ -130,7 +130,7 @@ class RestoreProcedureIT {
         } finally {
             callee.close();
         }
-        caller.branches().lost(call, null, "timeout");
+        caller.branches().recordLostCall(call, null, "timeout");
     }
 
     private ConfigurableApplicationContext service(JavaProcess coordinator) {
@@ -143,16 +143,16 @@ class RestoreProcedureIT {
         return Applications.start(settings, Seats.class);
     }
 
-    private JavaProcess start(String name, ProcessLeash leash, String... further) {
+    private JavaProcess start(String name, ProcessReaper leash, String... extra) {
         URI url = URI.create("http://127.0.0.1:" + Ports.free());
-        List<String> arguments = new ArrayList<>(List.of(further));
+        List<String> arguments = new ArrayList<>(List.of(extra));
         arguments.addAll(List.of(
                 "--server.port=" + url.getPort(),
                 "--concordat.url=" + url,
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
                 "--concordat.data-dir=" + directory.resolve(name)));
         JavaProcess node = new JavaProcess(
-                Site.coordinator(name, arguments, url), Path.of("target/site-logs/restore-" + name + ".log"), leash);
+                SharedServers.coordinator(name, arguments, url), Path.of("target/site-logs/restore-" + name + ".log"), leash);
         node.start();
         node.awaitReady();
         return node;
@@ -167,6 +167,6 @@ class RestoreProcedureIT {
     }
 
     private List<String> effects() {
-        return Site.query(database, "select item || ' ' || text from effect");
+        return SharedServers.query(database, "select item || ' ' || text from effect");
     }
 }

@@ -18,7 +18,7 @@ import dev.concordat.participant.internal.tcc.TccRuntime;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -55,14 +55,14 @@ abstract class TccCases {
     private final MeterRegistry meters = new SimpleMeterRegistry();
     String item = "";
 
-    TccCases(Database database, String participant, Map<String, String> further) {
+    TccCases(Database database, String participant, Map<String, String> extra) {
         this.admin =
                 new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
-        Site.execute(database, Seats.SCHEMA);
+        SharedServers.execute(database, Seats.SCHEMA);
         Map<String, String> settings = Applications.settings(participant, database);
         settings.put("concordat.recovery.interval", "100ms");
         settings.put("concordat.recovery.grace", "300ms");
-        settings.putAll(further);
+        settings.putAll(extra);
         this.service = Applications.start(settings, Seats.class);
         this.seats = service.getBean(Seats.class);
         this.global = service.getBean(GlobalTransactionTemplate.class);
@@ -89,7 +89,7 @@ abstract class TccCases {
         });
 
         awaitEffects("confirm 7", "try 7");
-        soon().until(() -> seats.outside().contains(item + " after commit"));
+        eventually().until(() -> seats.outside().contains(item + " after commit"));
     }
 
     @Test
@@ -174,9 +174,9 @@ abstract class TccCases {
         BranchKey branch = newBranch();
         Future<?> call =
                 CompletableFuture.runAsync(() -> asCall(branch, () -> seats.charge(item, Duration.ofMillis(500))));
-        soon().until(() -> seats.outside().contains(item + " charging"));
+        eventually().until(() -> seats.outside().contains(item + " charging"));
 
-        soon().until(() -> order(Order.ABORT, branch).equals("done"));
+        eventually().until(() -> order(Order.ABORT, branch).equals("done"));
 
         call.get();
         assertThat(effects()).containsExactly("charge", "void receipt");
@@ -212,13 +212,13 @@ abstract class TccCases {
 
         TransactionId id = committing(() -> seats.reserveSeat(item, 3));
 
-        soon().untilAsserted(() ->
+        eventually().untilAsserted(() ->
                 assertThat(Applications.get("/v1/transactions/" + id)).contains(error));
         assertThat(Applications.command("status")).contains("reserve-seat", "planned fault");
         assertThat(admin.queryForList(
                         "select last_error from concordat_tcc where transaction_id = ?", String.class, id.value()))
                 .containsExactly(error);
-        soon().until(() -> meters.get("concordat.tcc.failing").gauge().value() == 1);
+        eventually().until(() -> meters.get("concordat.tcc.failing").gauge().value() == 1);
         assertThat(meters.get("concordat.tcc.handler.failures")
                         .tags("name", "reserve-seat", "handler", "confirm")
                         .counter()
@@ -229,14 +229,14 @@ abstract class TccCases {
         admin.update("delete from fault");
 
         awaitEffects("confirm 3", "try 3");
-        soon().until(() -> meters.get("concordat.tcc.failing").gauge().value() == 0);
+        eventually().until(() -> meters.get("concordat.tcc.failing").gauge().value() == 0);
     }
 
     @Test
     void closedRecordHasAFenceRowAndIsPurgedAfterIt() {
         TransactionId id = committing(() -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
         String of = " where transaction_id = '" + id + "'";
-        soon().untilAsserted(() -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class))
+        eventually().untilAsserted(() -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class))
                 .containsExactly("work"));
         TccRuntime runtime = service.getBean(TccRuntime.class);
 
@@ -361,10 +361,10 @@ abstract class TccCases {
     }
 
     void awaitEffects(String... expected) {
-        soon().untilAsserted(() -> assertThat(effects()).containsExactly(expected));
+        eventually().untilAsserted(() -> assertThat(effects()).containsExactly(expected));
     }
 
-    private static ConditionFactory soon() {
+    private static ConditionFactory eventually() {
         return await().atMost(Duration.ofSeconds(40)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50));
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class TccIT extends TccCases {
 
     TccIT() {
-        super(Site.shared().createDatabase("tcc"), "seats", Map.of());
+        super(SharedServers.shared().createDatabase("tcc"), "seats", Map.of());
     }
 
     @Test

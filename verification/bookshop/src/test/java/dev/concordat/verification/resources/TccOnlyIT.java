@@ -8,7 +8,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.time.Duration;
@@ -56,11 +56,11 @@ class TccOnlyIT {
     @BeforeAll
     static void start() {
         server = LocalPostgres.start();
-        Site.execute(server.admin(), "alter system set max_prepared_transactions = 0");
+        SharedServers.execute(server.admin(), "alter system set max_prepared_transactions = 0");
         server.stop();
         server.restart();
         database = server.createDatabase();
-        Site.execute(database, Seats.SCHEMA);
+        SharedServers.execute(database, Seats.SCHEMA);
         Map<String, String> settings = Applications.settings("tcc-only", database);
         settings.put("spring.main.web-application-type", "servlet");
         settings.put("spring.main.lazy-initialization", "true");
@@ -118,6 +118,6 @@ class TccOnlyIT {
     }
 
     private static List<String> effects(String item) {
-        return Site.query(database, "select text from effect where item = '" + item + "' order by text");
+        return SharedServers.query(database, "select text from effect where item = '" + item + "' order by text");
     }
 }

@@ -3,7 +3,7 @@ package dev.concordat.verification.site;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
@@ -29,8 +29,8 @@ public final class ServiceProcess {
 
     /** Starts the process without waiting. Its output goes to {@code target/site-logs}. */
     public static JavaProcess start(
-            String name, Path jar, List<String> options, Map<String, String> settings, URI url, ProcessLeash leash) {
-        List<String> all = Stream.of(UnpackedJar.SMALL, Host.jvmOptions(), options)
+            String name, Path jar, List<String> options, Map<String, String> settings, URI url, ProcessReaper leash) {
+        List<String> all = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, Host.jvmOptions(), options)
                 .flatMap(List::stream)
                 .toList();
         JavaProcess process = new JavaProcess(

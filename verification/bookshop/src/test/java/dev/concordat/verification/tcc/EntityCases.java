@@ -45,7 +45,7 @@ abstract class EntityCases {
 
     private final ConfigurableApplicationContext service;
     private final JdbcTemplate admin;
-    private final Tickets tickets;
+    private final TenantTickets tickets;
     private final EntityManagerFactory factory;
     private String tenant = "";
 
@@ -64,10 +64,10 @@ abstract class EntityCases {
     EntityCases(Database database, String participant, Class<?> configuration) {
         Map<String, String> settings = Applications.settings(participant, database);
         settings.put("concordat.participant.independent-packages", Library.class.getName());
-        Tickets.TENANT.set("startup");
-        this.service = Applications.start(settings, configuration, Tickets.class);
+        TenantTickets.TENANT.set("startup");
+        this.service = Applications.start(settings, configuration, TenantTickets.class);
         this.factory = service.getBean(EntityManagerFactory.class);
-        this.tickets = service.getBean(Tickets.class);
+        this.tickets = service.getBean(TenantTickets.class);
         this.admin =
                 new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
     }
@@ -78,7 +78,7 @@ abstract class EntityCases {
     @BeforeEach
     void beginRequest() {
         tenant = UUID.randomUUID().toString();
-        Tickets.TENANT.set(tenant);
+        TenantTickets.TENANT.set(tenant);
         TransactionSynchronizationManager.bindResource(factory, open(factory));
     }
 
@@ -87,7 +87,7 @@ abstract class EntityCases {
         ((EntityManagerHolder) TransactionSynchronizationManager.unbindResource(factory))
                 .getEntityManager()
                 .close();
-        Tickets.TENANT.remove();
+        TenantTickets.TENANT.remove();
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
@@ -97,10 +97,10 @@ abstract class EntityCases {
     }
 
     Stream<Named<Runnable>> independentWork() {
-        Runnable write = () -> tickets.save(new Ticket());
+        Runnable write = () -> tickets.save(new TenantTicket());
         return Stream.of(
-                Named.of("try", () -> tickets.issue(new Ticket())),
-                Named.of("external try", () -> tickets.issueExternally(new Ticket())),
+                Named.of("try", () -> tickets.issue(new TenantTicket())),
+                Named.of("external try", () -> tickets.issueExternally(new TenantTicket())),
                 Named.of("REQUIRES_NEW", () -> tickets.independently(write)),
                 Named.of("failed REQUIRES_NEW", () -> assertThatThrownBy(() -> tickets.independently(EntityCases::fail))
                         .hasMessage("planned")),
@@ -115,7 +115,7 @@ abstract class EntityCases {
     void independentWorkLeavesTheCallersChangesToTheGlobalTransaction(Runnable work) {
         long id = stored();
         Runnable pay = () -> {
-            Ticket ticket = tickets.find(id);
+            TenantTicket ticket = tickets.find(id);
             ticket.state = "paid";
             work.run();
             assertThat(tickets.save(ticket)).isSameAs(ticket);
@@ -125,14 +125,14 @@ abstract class EntityCases {
         assertThat(states()).first().isEqualTo("new");
         committing(pay);
 
-        soon().untilAsserted(() -> assertThat(states()).first().isEqualTo("paid"));
+        eventually().untilAsserted(() -> assertThat(states()).first().isEqualTo("paid"));
     }
 
     @Test
     void handlersGetTheGeneratedIdAndTheTenant() {
         Runnable both = () -> {
-            tickets.issue(new Ticket());
-            tickets.issueExternally(new Ticket());
+            tickets.issue(new TenantTicket());
+            tickets.issueExternally(new TenantTicket());
         };
 
         aborting(both);
@@ -159,7 +159,7 @@ abstract class EntityCases {
         long reserved = stored();
 
         assertThatThrownBy(() -> committing(() -> {
-                    Ticket argument = tickets.find(reserved);
+                    TenantTicket argument = tickets.find(reserved);
                     tickets.find(paid).state = "paid";
                     tickets.reserve(argument);
                 }))
@@ -172,18 +172,18 @@ abstract class EntityCases {
     void changeToAManagedEntityInsideAnArgumentIsStored() {
         long id = stored();
 
-        committing(() -> tickets.exchange(new Tickets.Exchange(tickets.find(id), new Ticket())));
+        committing(() -> tickets.exchange(new TenantTickets.Exchange(tickets.find(id), new TenantTicket())));
 
         assertThat(states()).containsExactly("exchanged", "new");
     }
 
     @Test
     void rejectsAnUnsavedEntityInsideAnArgumentOnlyIfTheTryChangesIt() {
-        Ticket old = tickets.find(stored());
+        TenantTicket old = tickets.find(stored());
         old.state = "paid";
 
-        committing(() -> tickets.offer(new Tickets.Exchange(old, new Ticket())));
-        assertThatThrownBy(() -> committing(() -> tickets.exchange(new Tickets.Exchange(old, new Ticket()))))
+        committing(() -> tickets.offer(new TenantTickets.Exchange(old, new TenantTicket())));
+        assertThatThrownBy(() -> committing(() -> tickets.exchange(new TenantTickets.Exchange(old, new TenantTicket()))))
                 .hasMessageContaining("belongs to its caller's persistence context");
 
         awaitStates("new", "new");
@@ -218,8 +218,8 @@ abstract class EntityCases {
 
         aborting(() -> service.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
             mapper.insert(tenant, "queued");
-            tickets.issue(new Ticket());
-            tickets.issueExternally(new Ticket());
+            tickets.issue(new TenantTicket());
+            tickets.issueExternally(new TenantTicket());
             tickets.independently(() -> mapper.insert(tenant, "independent"));
         }));
 
@@ -227,7 +227,7 @@ abstract class EntityCases {
     }
 
     private long stored() {
-        return Objects.requireNonNull(tickets.save(new Ticket()).id);
+        return Objects.requireNonNull(tickets.save(new TenantTicket()).id);
     }
 
     private void committing(Runnable work) {
@@ -255,10 +255,10 @@ abstract class EntityCases {
     }
 
     private void awaitStates(String... expected) {
-        soon().untilAsserted(() -> assertThat(states()).containsExactly(expected));
+        eventually().untilAsserted(() -> assertThat(states()).containsExactly(expected));
     }
 
-    static ConditionFactory soon() {
+    static ConditionFactory eventually() {
         return await().atMost(Duration.ofSeconds(40)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50));
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.verification.tcc;
 
-import static dev.concordat.verification.tcc.EntityCases.soon;
+import static dev.concordat.verification.tcc.EntityCases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactionContext;
@@ -8,7 +8,7 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.resources.Applications;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -75,10 +75,10 @@ abstract class HandlerCases {
         }
     }
 
-    HandlerCases(Database database, String participant, Map<String, String> further) {
+    HandlerCases(Database database, String participant, Map<String, String> extra) {
         this.database = database;
         this.participant = participant;
-        Site.execute(
+        SharedServers.execute(
                 database,
                 "create table handled (item varchar(50), effect varchar(50))",
                 "create table shelf (id int primary key)",
@@ -87,7 +87,7 @@ abstract class HandlerCases {
         settings.put("concordat.recovery.interval", "100ms");
         settings.put("concordat.recovery.grace", "300ms");
         settings.put("concordat.phase-two.patience", "500ms");
-        settings.putAll(further);
+        settings.putAll(extra);
         this.service = Applications.start(settings, Stock.class);
         this.stock = service.getBean(Stock.class);
         this.admin =
@@ -105,7 +105,7 @@ abstract class HandlerCases {
         stock.beforeHandler("blocked", gate::acquireUninterruptibly);
         try {
             committing(() -> IntStream.range(0, 8).forEach(i -> stock.take("blocked")));
-            soon().until(() -> gate.getQueueLength() == 8);
+            eventually().until(() -> gate.getQueueLength() == 8);
 
             committing(() -> stock.take("free"));
 
@@ -113,7 +113,7 @@ abstract class HandlerCases {
         } finally {
             gate.release(8);
         }
-        soon().until(() -> effects("blocked").size() == 8);
+        eventually().until(() -> effects("blocked").size() == 8);
     }
 
     @Test
@@ -142,7 +142,7 @@ abstract class HandlerCases {
 
         RestClient.create()
                 .post()
-                .uri(Site.shared().coordinator().resolve("/v1/transactions/" + id + "/branches/" + branch + "/resolve"))
+                .uri(SharedServers.shared().coordinator().resolve("/v1/transactions/" + id + "/branches/" + branch + "/resolve"))
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(Map.of("outcome", "committed", "reason", "shipped manually"))
                 .retrieve()
@@ -177,7 +177,7 @@ abstract class HandlerCases {
     }
 
     void awaitRecord(TransactionId id, String condition) {
-        soon().untilAsserted(() -> assertThat(admin.queryForList(
+        eventually().untilAsserted(() -> assertThat(admin.queryForList(
                         "select 1 from concordat_tcc where transaction_id = ? and " + condition, id.value()))
                 .isNotEmpty());
     }
@@ -187,6 +187,6 @@ abstract class HandlerCases {
     }
 
     private void awaitEffects(String item, String... expected) {
-        soon().untilAsserted(() -> assertThat(effects(item)).containsExactly(expected));
+        eventually().untilAsserted(() -> assertThat(effects(item)).containsExactly(expected));
     }
 }

@@ -3,7 +3,7 @@ package dev.concordat.verification.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class HandlersIT extends HandlerCases {
 
     HandlersIT() {
         super(
-                Site.shared().createDatabase("tcc_handlers"),
+                SharedServers.shared().createDatabase("tcc_handlers"),
                 "tcc-handlers",
                 Map.of("spring.datasource.hikari.connection-init-sql", "set synchronous_commit = off"));
     }

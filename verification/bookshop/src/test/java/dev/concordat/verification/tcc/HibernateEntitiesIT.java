@@ -29,8 +29,8 @@ class HibernateEntitiesIT extends EntityCases {
         LocalSessionFactoryBean sessionFactory(DataSource dataSource) {
             LocalSessionFactoryBean factory = new LocalSessionFactoryBean();
             factory.setDataSource(dataSource);
-            factory.setAnnotatedClasses(Ticket.class);
-            factory.getHibernateProperties().putAll(Tickets.settings());
+            factory.setAnnotatedClasses(TenantTicket.class);
+            factory.getHibernateProperties().putAll(TenantTickets.settings());
             return factory;
         }
 

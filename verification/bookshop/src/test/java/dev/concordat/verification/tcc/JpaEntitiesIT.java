@@ -1,6 +1,6 @@
 package dev.concordat.verification.tcc;
 
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import jakarta.persistence.EntityManagerFactory;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.Bean;
@@ -14,7 +14,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 class JpaEntitiesIT extends EntityCases {
 
     JpaEntitiesIT() {
-        super(Site.shared().createDatabase("jpa_entities"), "jpa-entities", Beans.class);
+        super(SharedServers.shared().createDatabase("jpa_entities"), "jpa-entities", Beans.class);
     }
 
     @Override
@@ -29,8 +29,8 @@ class JpaEntitiesIT extends EntityCases {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(dataSource);
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            factory.setPackagesToScan(Ticket.class.getPackageName());
-            factory.setJpaPropertyMap(Tickets.settings());
+            factory.setPackagesToScan(TenantTicket.class.getPackageName());
+            factory.setJpaPropertyMap(TenantTickets.settings());
             return factory;
         }
     }

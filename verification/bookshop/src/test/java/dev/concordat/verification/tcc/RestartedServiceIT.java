@@ -1,6 +1,6 @@
 package dev.concordat.verification.tcc;
 
-import static dev.concordat.verification.tcc.EntityCases.soon;
+import static dev.concordat.verification.tcc.EntityCases.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +8,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.verification.resources.Applications;
-import dev.concordat.verification.site.Site;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,8 @@ import org.springframework.web.client.RestClient;
 @Tag("long")
 class RestartedServiceIT {
 
-    private static final Database FIRST = Site.shared().createDatabase("tcc_first");
-    private static final Database SECOND = Site.shared().createDatabase("tcc_second");
+    private static final Database FIRST = SharedServers.shared().createDatabase("tcc_first");
+    private static final Database SECOND = SharedServers.shared().createDatabase("tcc_second");
 
     static class Databases {
         @Bean
@@ -117,23 +117,23 @@ class RestartedServiceIT {
                         throw new IllegalStateException("planned");
                     }))
                     .hasMessage("planned");
-            soon().until(() -> Site.query(FIRST, "select 1 from concordat_tcc where failures = 0")
+            eventually().until(() -> SharedServers.query(FIRST, "select 1 from concordat_tcc where failures = 0")
                     .isEmpty());
         }
-        String branch = Site.query(
+        String branch = SharedServers.query(
                         FIRST,
                         "select transaction_id || '/branches/' || branch from concordat_tcc where arguments like '%resolved%'")
                 .getFirst();
         RestClient.create()
                 .post()
-                .uri(Site.shared().coordinator().resolve("/v1/transactions/" + branch + "/resolve"))
+                .uri(SharedServers.shared().coordinator().resolve("/v1/transactions/" + branch + "/resolve"))
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(Map.of("outcome", "aborted", "reason", "put back manually"))
                 .retrieve()
                 .toBodilessEntity();
 
         try (ConfigurableApplicationContext service = Applications.start(settings, Databases.class, NewVersion.class)) {
-            soon().untilAsserted(() -> assertThat(Site.query(FIRST, "select state from concordat_tcc"))
+            eventually().untilAsserted(() -> assertThat(SharedServers.query(FIRST, "select state from concordat_tcc"))
                     .containsExactlyInAnyOrder("confirmed", "cancelled", "cancelled"));
 
             assertThat(service.getBean(NewVersion.class).handled())

@@ -3,7 +3,7 @@ package dev.concordat.verification.boot35;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.DeferredResponse;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
@@ -104,7 +104,7 @@ class InterceptorChainTest {
     }
 
     private List<String> committedBranches() {
-        return ((Conclusion.Commit) registry.conclusion())
+        return ((CompletionIntent.Commit) registry.completionIntent())
                 .branches().stream().map(BranchRequest::branch).toList();
     }
 }

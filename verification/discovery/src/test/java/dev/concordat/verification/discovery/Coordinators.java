@@ -107,7 +107,7 @@ final class Coordinators {
         settings.put("concordat.participants.allowed-urls", "http://127.0.0.0/8");
         UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("test.repository", "../.."))
                 .resolve("coordinator/target/concordat-coordinator.jar"));
-        List<String> options = Stream.concat(UnpackedJar.SMALL.stream(), jar.options().stream())
+        List<String> options = Stream.concat(UnpackedJar.SMALL_JVM_OPTIONS.stream(), jar.options().stream())
                 .collect(Collectors.toCollection(ArrayList::new));
         // A killed node cannot delete its temporary files.
         options.add("-Djava.io.tmpdir=" + workspace.newDirectory());

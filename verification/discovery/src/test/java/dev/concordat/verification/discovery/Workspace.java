@@ -1,8 +1,8 @@
 package dev.concordat.verification.discovery;
 
-import dev.concordat.verification.support.Authority;
-import dev.concordat.verification.support.Certified;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,16 +18,16 @@ final class Workspace implements AutoCloseable {
     static final String BUNDLE = "registry";
 
     private final Path directory = Files.createTempDirectory("concordat-discovery-");
-    private final ProcessLeash leash = ProcessLeash.around(directory);
-    private final Authority authority = Authority.named("registry");
-    private final Certified client = authority.certify("client");
+    private final ProcessReaper leash = ProcessReaper.start(directory);
+    private final TestCa testCa = TestCa.named("registry");
+    private final TlsIdentity client = testCa.issue("client");
 
     Workspace() throws IOException {
-        Certified server = authority.certify("server");
+        TlsIdentity server = testCa.issue("server");
         server.write(directory, "server");
         client.write(directory, "client");
         Files.writeString(directory.resolve("server.pem"), server.keyPem() + "\n" + server.certificatePem());
-        Files.writeString(directory.resolve("ca.pem"), authority.pem());
+        Files.writeString(directory.resolve("ca.pem"), testCa.pem());
     }
 
     String file(String name) {
@@ -38,12 +38,12 @@ final class Workspace implements AutoCloseable {
         return Files.createTempDirectory(directory, "data-");
     }
 
-    ProcessLeash leash() {
+    ProcessReaper leash() {
         return leash;
     }
 
     SSLContext clientContext() {
-        return client.trusting(authority);
+        return client.sslContext(testCa);
     }
 
     /** Returns the properties that define {@link #BUNDLE}. */
@@ -60,7 +60,7 @@ final class Workspace implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()))
                 .start();
-        leash.hold(process);
+        leash.register(process);
         return process;
     }
 

@@ -21,14 +21,14 @@ record AnyTrap(List<Trap> traps) {
     }
 
     /** Releases the held exchange and disarms the other traps. */
-    void letGo() {
-        traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::letGo);
+    void release() {
+        traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::release);
         traps.forEach(Trap::disarm);
     }
 
     /** Breaks the held connection and disarms the other traps. */
-    void cut() {
-        traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::cut);
+    void disconnect() {
+        traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::disconnect);
         traps.forEach(Trap::disarm);
     }
 }

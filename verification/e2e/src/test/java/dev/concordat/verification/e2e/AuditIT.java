@@ -34,7 +34,7 @@ class AuditIT {
     @Test
     void reportsSystemUnderLoadAsClean(Sample sample) {
         var load = IntStream.range(0, 8)
-                .mapToObj(client -> sample.transferMeanwhile("bank-a/72", "bank-b/72", "0.01", "busy-audit-" + client))
+                .mapToObj(client -> sample.transferAsync("bank-a/72", "bank-b/72", "0.01", "busy-audit-" + client))
                 .toList();
 
         var audit = AuditCommand.of(sample.stack()).run(OWNER);
@@ -87,10 +87,10 @@ class AuditIT {
     @Test
     void reportsUndeliveredDecisionAsInDoubt(Sample sample) {
         Trap delivery = sample.bankB().catchRequest("/commit");
-        var transfer = sample.transferMeanwhile("bank-a/74", "bank-b/74", "10.00", "undelivered-audit");
+        var transfer = sample.transferAsync("bank-a/74", "bank-b/74", "10.00", "undelivered-audit");
         delivery.awaitCaught();
         sample.stack().bankB().kill();
-        delivery.letGo();
+        delivery.release();
         transfer.join();
 
         var audit = AuditCommand.of(sample.stack()).run(OWNER, "--json");
@@ -102,7 +102,7 @@ class AuditIT {
             assertThat(finding.path("database").asString()).isEqualTo("bank_b");
             assertThat(finding.path("participant").asString()).isEqualTo("bank-b");
         });
-        sample.revive();
+        sample.restartKilled();
         sample.assertSettled();
     }
 
@@ -157,10 +157,10 @@ class AuditIT {
 
     /** Runs a transfer, waits until every branch has acknowledged it, and returns its transaction id. */
     private static String committed(Sample sample, int account) {
-        var answer = sample.transferUntilFinal(
+        var response = sample.transferUntilFinal(
                 "bank-a/" + account, "bank-b/" + account, "0.01", "audit-" + account + "-" + System.nanoTime());
-        assertThat(answer.status()).isEqualTo(201);
-        String transaction = answer.json().path("transaction").asString();
+        assertThat(response.status()).isEqualTo(201);
+        String transaction = response.json().path("transaction").asString();
         sample.assertOutcome(transaction, "committed");
         return transaction;
     }

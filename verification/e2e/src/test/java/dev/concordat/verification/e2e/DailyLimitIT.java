@@ -30,13 +30,13 @@ class DailyLimitIT {
 
     @Test
     void concurrentClientsNeverExceedTheLimit(Sample sample) {
-        List<Http.Answer> answers = sendConcurrently(sample, 91, List.of(LIMIT));
+        List<Http.Response> responses = sendConcurrently(sample, 91, List.of(LIMIT));
 
         assertThat(debited(sample, 91)).isEqualTo(LIMIT_CENTS);
-        assertThat(answers).filteredOn(answer -> answer.status() == 201).hasSize(5);
-        assertThat(answers)
-                .filteredOn(answer -> answer.status() != 201)
-                .extracting(Http.Answer::slug)
+        assertThat(responses).filteredOn(response -> response.status() == 201).hasSize(5);
+        assertThat(responses)
+                .filteredOn(response -> response.status() != 201)
+                .extracting(Http.Response::slug)
                 .containsOnly("daily-limit-exceeded");
     }
 
@@ -48,13 +48,13 @@ class DailyLimitIT {
         assertThat(debited(sample, 92)).isGreaterThan(LIMIT_CENTS);
     }
 
-    private static List<Http.Answer> sendConcurrently(Sample sample, int customer, List<String> arguments) {
+    private static List<Http.Response> sendConcurrently(Sample sample, int customer, List<String> arguments) {
         JavaProcess service = sample.stack()
                 .startTransferInstance(
                         Stream.concat(arguments.stream(), QUEUEING.stream()).toList());
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             URI transfers = service.url().resolve("/transfers");
-            List<Http.Answer> answers = IntStream.range(0, CLIENTS)
+            List<Http.Response> responses = IntStream.range(0, CLIENTS)
                     .mapToObj(client -> "{\"from\":\"%s/%d\",\"to\":\"bank-a/93\",\"amount\":\"1.00\"}"
                             .formatted(client % 2 == 0 ? "bank-a" : "bank-b", customer))
                     .map(body -> CompletableFuture.supplyAsync(() -> send(sample, transfers, body), clients))
@@ -63,18 +63,18 @@ class DailyLimitIT {
                     .map(CompletableFuture::join)
                     .toList();
             sample.assertSettled();
-            return answers;
+            return responses;
         } finally {
             service.stop();
         }
     }
 
     /** Repeats a transfer that was aborted, as happens when a busy machine makes it wait too long. */
-    private static Http.Answer send(Sample sample, URI transfers, String body) {
+    private static Http.Response send(Sample sample, URI transfers, String body) {
         return await().pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .atMost(Sample.LIMIT.multipliedBy(2))
-                .until(() -> sample.http().post(transfers, body), answer -> !answer.slug()
+                .until(() -> sample.http().post(transfers, body), response -> !response.slug()
                         .equals("transaction-aborted"));
     }
 

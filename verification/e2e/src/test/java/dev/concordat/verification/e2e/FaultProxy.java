@@ -53,8 +53,8 @@ final class FaultProxy implements AutoCloseable {
      * Catches the response to the next request whose path has this suffix. The request has then been processed, but the
      * caller does not know it.
      */
-    Trap catchAnswer(String pathEnd) {
-        return set(new Trap(pathEnd, Trap.Point.ANSWER));
+    Trap catchResponse(String pathEnd) {
+        return set(new Trap(pathEnd, Trap.Point.RESPONSE));
     }
 
     /** Returns the method and path of each request since the last {@link #forget}. */
@@ -68,7 +68,7 @@ final class FaultProxy implements AutoCloseable {
 
     /** Removes all traps and releases the exchanges that they hold. */
     void clear() {
-        traps.forEach(Trap::letGo);
+        traps.forEach(Trap::release);
         traps.clear();
     }
 
@@ -94,15 +94,15 @@ final class FaultProxy implements AutoCloseable {
             if (trap.isPresent() && !trap.get().pass(Trap.Point.REQUEST)) {
                 return;
             }
-            HttpResponse<byte[]> answer = forward(exchange, body);
-            if (trap.isPresent() && !trap.get().pass(Trap.Point.ANSWER)) {
+            HttpResponse<byte[]> response = forward(exchange, body);
+            if (trap.isPresent() && !trap.get().pass(Trap.Point.RESPONSE)) {
                 return;
             }
-            answer.headers().map().forEach((name, values) -> copy(exchange, name, values));
-            boolean empty = answer.body().length == 0;
-            exchange.sendResponseHeaders(answer.statusCode(), empty ? -1 : answer.body().length);
+            response.headers().map().forEach((name, values) -> copy(exchange, name, values));
+            boolean empty = response.body().length == 0;
+            exchange.sendResponseHeaders(response.statusCode(), empty ? -1 : response.body().length);
             if (!empty) {
-                exchange.getResponseBody().write(answer.body());
+                exchange.getResponseBody().write(response.body());
             }
         } catch (IOException e) {
             // The target process is down. The caller sees a broken connection, as it would without a proxy.

@@ -27,7 +27,7 @@ final class Http {
      * @param json the parsed body; an empty object if it is not JSON
      * @param contentType content type of the body
      */
-    record Answer(int status, String text, JsonNode json, String contentType) {
+    record Response(int status, String text, JsonNode json, String contentType) {
 
         /** Returns the last segment of the problem's type. */
         String slug() {
@@ -36,15 +36,15 @@ final class Http {
         }
     }
 
-    Answer get(URI uri) {
+    Response get(URI uri) {
         return send(HttpRequest.newBuilder(uri).GET(), Map.of());
     }
 
-    Answer post(URI uri, String body) {
+    Response post(URI uri, String body) {
         return post(uri, body, Map.of());
     }
 
-    Answer post(URI uri, String body, Map<String, String> headers) {
+    Response post(URI uri, String body, Map<String, String> headers) {
         return send(
                 HttpRequest.newBuilder(uri)
                         .header("Content-Type", "application/json")
@@ -52,20 +52,20 @@ final class Http {
                 headers);
     }
 
-    private Answer send(HttpRequest.Builder request, Map<String, String> headers) {
+    private Response send(HttpRequest.Builder request, Map<String, String> headers) {
         headers.forEach(request::header);
         try {
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     client.send(request.timeout(Duration.ofSeconds(40)).build(), HttpResponse.BodyHandlers.ofString());
-            String text = answer.body();
-            String contentType = answer.headers().firstValue("Content-Type").orElse("");
-            return new Answer(
-                    answer.statusCode(),
+            String text = response.body();
+            String contentType = response.headers().firstValue("Content-Type").orElse("");
+            return new Response(
+                    response.statusCode(),
                     text,
                     contentType.contains("json") ? json.readTree(text) : json.createObjectNode(),
                     contentType);
         } catch (IOException e) {
-            return new Answer(0, e.toString(), json.createObjectNode(), "");
+            return new Response(0, e.toString(), json.createObjectNode(), "");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -52,7 +52,7 @@ class MixedDatabasesIT {
 
     @Test
     void idempotencyKeysAreComparedExactly() {
-        Http.Answer first = transfer("key", "0.01");
+        Http.Response first = transfer("key", "0.01");
 
         assertThat(first.status()).as(first.text()).isEqualTo(201);
         assertThat(transfer("key", "0.01").text()).isEqualTo(first.text());
@@ -64,19 +64,19 @@ class MixedDatabasesIT {
                         .asString())
                 .isEqualTo("%d.%02d"
                         .formatted(
-                                stack.books().balance(1, 1) / 100, stack.books().balance(1, 1) % 100));
+                                stack.ledgers().balance(1, 1) / 100, stack.ledgers().balance(1, 1) % 100));
     }
 
     @Test
     void transfersStayAtomicWhenServicesAreKilled() {
-        Set<String> before = stack.books().recorded();
+        Set<String> before = stack.ledgers().recorded();
         Load load = new Load(stack.transfer().url(), 1);
         CompletableFuture<Void> clients = CompletableFuture.runAsync(
                 () -> load.run(TRANSFERS, 8), task -> Thread.ofPlatform().start(task));
 
         await().atMost(Sample.LIMIT)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> load.tally().settled() >= TRANSFERS / 3);
+                .until(() -> load.counts().settled() >= TRANSFERS / 3);
         assertThat(audit().path("conserved").asBoolean())
                 .as("an audit under load")
                 .isTrue();
@@ -88,12 +88,12 @@ class MixedDatabasesIT {
 
         await().atMost(Sample.LIMIT)
                 .untilAsserted(
-                        () -> assertThat(stack.books().audit().complaints()).isEmpty());
-        assertThat(load.tally().unsettled()).isEmpty();
-        assertThat(load.tally().refused()).isPositive();
-        Set<String> recorded = stack.books().recorded();
+                        () -> assertThat(stack.ledgers().audit().violations()).isEmpty());
+        assertThat(load.counts().unsettled()).isEmpty();
+        assertThat(load.counts().refused()).isPositive();
+        Set<String> recorded = stack.ledgers().recorded();
         assertThat(recorded.stream().filter(id -> !before.contains(id)))
-                .containsExactlyInAnyOrderElementsOf(load.tally().acknowledged());
+                .containsExactlyInAnyOrderElementsOf(load.counts().acknowledged());
         await().atMost(Sample.LIMIT).ignoreException(UncheckedIOException.class).untilAsserted(() -> {
             JsonNode audit = audit();
             assertThat(audit.path("conserved").asBoolean()).isTrue();
@@ -107,7 +107,7 @@ class MixedDatabasesIT {
         return http.get(stack.transfer().url().resolve("/audit")).json();
     }
 
-    private Http.Answer transfer(String key, String amount) {
+    private Http.Response transfer(String key, String amount) {
         String body = "{\"from\":\"bank-a/1\",\"to\":\"bank-b/1\",\"amount\":\"%s\"}".formatted(amount);
         return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
     }

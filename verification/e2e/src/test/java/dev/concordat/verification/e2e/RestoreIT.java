@@ -10,7 +10,7 @@ import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,21 +43,21 @@ class RestoreIT {
     private Path directory;
 
     private final Http http = new Http();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean finished = new AtomicBoolean();
     private final AtomicInteger number = new AtomicInteger();
 
     @Test
     void transfersResumeAfterRestoreAndNewOnesDoNotStayPrepared() throws IOException {
         Path repository = Path.of(System.getProperty("test.repository", "../.."));
         // The services must not stop beginning transactions merely because max-silence has passed.
-        List<String> patient = List.of("--concordat.participant.max-silence=10m");
+        List<String> longTimeout = List.of("--concordat.participant.max-silence=10m");
         StackPlan plan = new StackPlan(
                 repository,
                 Path.of("target/e2e-logs/restore"),
                 StackPorts.free(1),
-                Map.of("bank-a", patient, "bank-b", patient, "transfer", patient));
+                Map.of("bank-a", longTimeout, "bank-b", longTimeout, "transfer", longTimeout));
         try (Stack stack = Stack.prepare(plan);
-                ProcessLeash leash = ProcessLeash.around(Files.createDirectory(directory.resolve("restored")))) {
+                ProcessReaper leash = ProcessReaper.start(Files.createDirectory(directory.resolve("restored")))) {
             Instant begun = Instant.now();
             stack.startCoordinators();
             Duration start = Duration.between(begun, Instant.now());
@@ -72,15 +72,15 @@ class RestoreIT {
                     stack.coordinators().getFirst().kill();
                     restored(stack, plan, backup, leash, start.multipliedBy(3).plus(REST));
                 } finally {
-                    over.set(true);
+                    finished.set(true);
                 }
             }
         }
     }
 
-    private void restored(Stack stack, StackPlan plan, Path backup, ProcessLeash leash, Duration window) {
+    private void restored(Stack stack, StackPlan plan, Path backup, ProcessReaper leash, Duration window) {
         Instant lostUntil = Instant.now().plus(window);
-        StackPlan again = new StackPlan(
+        StackPlan repeated = new StackPlan(
                 plan.repository(),
                 plan.logs(),
                 plan.ports(),
@@ -91,7 +91,7 @@ class RestoreIT {
                                 "--concordat.restore.lost-until=" + lostUntil,
                                 "--concordat.raft.generation=2")));
         JavaProcess node = new JavaProcess(
-                new Commands(again, directory.resolve("restored")).coordinator(0),
+                new Commands(repeated, directory.resolve("restored")).coordinator(0),
                 plan.logs().resolve("restored.log"),
                 leash);
         node.start();
@@ -105,19 +105,19 @@ class RestoreIT {
         await().atMost(Sample.LIMIT)
                 .untilAsserted(() -> assertThat(transfer(stack, 95, 96, "after-" + number.getAndIncrement()))
                         .isEqualTo(201));
-        over.set(true);
+        finished.set(true);
         await().atMost(Sample.LIMIT)
-                .untilAsserted(() -> assertThat(stack.books().prepared())
+                .untilAsserted(() -> assertThat(stack.ledgers().prepared())
                         .noneMatch(gid -> transaction(gid).createdAt().isAfter(back)));
-        whatWasLostIsListed(stack);
+        assertLostTransactionsListed(stack);
     }
 
     /**
      * Checks that the command lists each lost transaction with the SQL that completes it. Some always exist, because
      * transactions began while no coordinator could decide.
      */
-    private static void whatWasLostIsListed(Stack stack) {
-        List<String> prepared = stack.books().prepared();
+    private static void assertLostTransactionsListed(Stack stack) {
+        List<String> prepared = stack.ledgers().prepared();
         var lost = AuditCommand.of(stack).lost("concordat");
 
         assertThat(prepared).isNotEmpty();
@@ -132,7 +132,7 @@ class RestoreIT {
     }
 
     private void load(Stack stack) {
-        while (!over.get()) {
+        while (!finished.get()) {
             int next = number.getAndIncrement();
             transfer(stack, 1 + next % BUSY_ACCOUNTS, 1 + (next + 1) % BUSY_ACCOUNTS, "load-" + next);
         }

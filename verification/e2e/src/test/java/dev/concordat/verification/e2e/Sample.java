@@ -3,7 +3,7 @@ package dev.concordat.verification.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.stack.Books;
+import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
@@ -97,8 +97,8 @@ final class Sample implements AutoCloseable {
         return http;
     }
 
-    Books books() {
-        return stack.books();
+    BankLedgers books() {
+        return stack.ledgers();
     }
 
     /** Returns the proxy through which the coordinators and the transfer service reach bank-b. */
@@ -110,7 +110,7 @@ final class Sample implements AutoCloseable {
     AnyTrap catchCommit(Trap.Point point) {
         return new AnyTrap(coordinators.stream()
                 .map(proxy ->
-                        point == Trap.Point.REQUEST ? proxy.catchRequest("/commit") : proxy.catchAnswer("/commit"))
+                        point == Trap.Point.REQUEST ? proxy.catchRequest("/commit") : proxy.catchResponse("/commit"))
                 .toList());
     }
 
@@ -124,25 +124,25 @@ final class Sample implements AutoCloseable {
     }
 
     /** Requests a transfer and returns the transfer service's response. */
-    Http.Answer transfer(String from, String to, String amount, String key) {
+    Http.Response transfer(String from, String to, String amount, String key) {
         String body = "{\"from\":\"%s\",\"to\":\"%s\",\"amount\":\"%s\"}".formatted(from, to, amount);
         return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
     }
 
-    CompletableFuture<Http.Answer> transferMeanwhile(String from, String to, String amount, String key) {
+    CompletableFuture<Http.Response> transferAsync(String from, String to, String amount, String key) {
         return CompletableFuture.supplyAsync(() -> transfer(from, to, amount, key), task -> Thread.ofVirtual()
                 .start(task));
     }
 
     /** Retries with the same idempotency key until the response is final. */
-    Http.Answer transferUntilFinal(String from, String to, String amount, String key) {
+    Http.Response transferUntilFinal(String from, String to, String amount, String key) {
         return await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(250))
                 .until(
                         () -> transfer(from, to, amount, key),
-                        answer -> answer.status() != 0
-                                && answer.status() != 503
-                                && !answer.slug().equals("request-in-progress"));
+                        response -> response.status() != 0
+                                && response.status() != 503
+                                && !response.slug().equals("request-in-progress"));
     }
 
     JavaProcess leader() {
@@ -155,12 +155,12 @@ final class Sample implements AutoCloseable {
     }
 
     /** Marks a transaction that a test created directly, so that the transfer service has no record of it. */
-    void hasNoRecord(String transaction) {
+    void expectNoRecord(String transaction) {
         withoutRecord.add(transaction);
     }
 
     /** Restarts dead processes and waits until they are ready. */
-    void revive() {
+    void restartKilled() {
         bankB.clear();
         coordinators.forEach(FaultProxy::clear);
         List<JavaProcess> dead =
@@ -172,7 +172,7 @@ final class Sample implements AutoCloseable {
     /** Asserts that no branch is in doubt, that money is conserved, and that no transaction is partially applied. */
     void assertSettled() {
         await().atMost(LIMIT).untilAsserted(() -> assertThat(books().prepared()).isEmpty());
-        assertThat(books().audit().without(withoutRecord).complaints()).isEmpty();
+        assertThat(books().audit().without(withoutRecord).violations()).isEmpty();
     }
 
     /** Asserts that every coordinator eventually reports this status for the transaction. */

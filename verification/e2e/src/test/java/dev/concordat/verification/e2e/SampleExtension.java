@@ -25,7 +25,7 @@ final class SampleExtension implements ParameterResolver, AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) {
-        sample(context).revive();
+        sample(context).restartKilled();
     }
 
     /** JUnit's store closes the sample after the last test. */

@@ -17,20 +17,20 @@ class TransferContractIT {
 
     @Test
     void transferChangesTheBalancesAtBothBanks(Sample sample) {
-        var answer = sample.transfer("bank-a/51", "bank-b/51", "10.00", "seen");
+        var response = sample.transfer("bank-a/51", "bank-b/51", "10.00", "seen");
 
-        assertThat(answer.status()).isEqualTo(201);
-        assertThat(answer.json().path("status").asString()).isEqualTo("committed");
-        assertThat(answer.json().path("transaction").asString()).hasSize(26);
+        assertThat(response.status()).isEqualTo(201);
+        assertThat(response.json().path("status").asString()).isEqualTo("committed");
+        assertThat(response.json().path("transaction").asString()).hasSize(26);
         assertThat(balance(sample, sample.stack().bankA().url(), 51)).isEqualTo("990.00");
         assertThat(balance(sample, sample.stack().bankB().url(), 51)).isEqualTo("1010.00");
     }
 
     @Test
     void transferWithinOneBankChangesBothBalances(Sample sample) {
-        var answer = sample.transfer("bank-a/53", "bank-a/52", "0.01", "within");
+        var response = sample.transfer("bank-a/53", "bank-a/52", "0.01", "within");
 
-        assertThat(answer.status()).isEqualTo(201);
+        assertThat(response.status()).isEqualTo(201);
         assertThat(balance(sample, sample.stack().bankA().url(), 52)).isEqualTo("1000.01");
         assertThat(balance(sample, sample.stack().bankA().url(), 53)).isEqualTo("999.99");
         sample.assertSettled();
@@ -58,12 +58,12 @@ class TransferContractIT {
 
     @Test
     void repeatedKeyReturns409WhileTheFirstRequestRuns(Sample sample) {
-        Trap vote = sample.bankB().catchAnswer("/accounts/56/entries");
-        var first = sample.transferMeanwhile("bank-a/56", "bank-b/56", "10.00", "busy");
+        Trap vote = sample.bankB().catchResponse("/accounts/56/entries");
+        var first = sample.transferAsync("bank-a/56", "bank-b/56", "10.00", "busy");
         vote.awaitCaught();
 
         var second = sample.transfer("bank-a/56", "bank-b/56", "10.00", "busy");
-        vote.letGo();
+        vote.release();
 
         assertThat(second.status()).isEqualTo(409);
         assertThat(second.slug()).isEqualTo("request-in-progress");
@@ -114,11 +114,11 @@ class TransferContractIT {
                 ""
             })
     void malformedBodyReturnsInvalidRequest(String body, Sample sample) {
-        var answer = sample.http().post(sample.stack().transfer().url().resolve("/transfers"), body);
+        var response = sample.http().post(sample.stack().transfer().url().resolve("/transfers"), body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.slug()).isEqualTo("invalid-request");
-        assertThat(answer.contentType()).startsWith("application/problem+json");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.slug()).isEqualTo("invalid-request");
+        assertThat(response.contentType()).startsWith("application/problem+json");
     }
 
     @Test
@@ -150,10 +150,10 @@ class TransferContractIT {
 
     @Test
     void anUnknownAccountIsNotFound(Sample sample) {
-        var answer = sample.http().get(sample.stack().bankA().url().resolve("/accounts/101"));
+        var response = sample.http().get(sample.stack().bankA().url().resolve("/accounts/101"));
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.slug()).isEqualTo("account-unknown");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.slug()).isEqualTo("account-unknown");
     }
 
     private static String balance(Sample sample, URI bank, int account) {

@@ -17,7 +17,7 @@ final class Trap {
     private final Point point;
     private final AtomicBoolean taken = new AtomicBoolean();
     private final CompletableFuture<String> caught = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private volatile String path = "";
 
     Trap(String pathEnd, Point point) {
@@ -30,7 +30,7 @@ final class Trap {
         /** Before the request is forwarded. */
         REQUEST,
         /** After the response has arrived, before it is returned to the caller. */
-        ANSWER
+        RESPONSE
     }
 
     /** Waits until an exchange is held here and returns its path. */
@@ -45,13 +45,13 @@ final class Trap {
     }
 
     /** Releases the exchange unchanged. */
-    void letGo() {
-        goesOn.complete(true);
+    void release() {
+        released.complete(true);
     }
 
     /** Breaks the connection. */
-    void cut() {
-        goesOn.complete(false);
+    void disconnect() {
+        released.complete(false);
     }
 
     /** Returns the path of the caught exchange, if there is one. */
@@ -79,7 +79,7 @@ final class Trap {
             return true;
         }
         caught.complete(path);
-        return goesOn.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS)
+        return released.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

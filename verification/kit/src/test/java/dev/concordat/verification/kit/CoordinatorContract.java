@@ -172,7 +172,7 @@ abstract class CoordinatorContract {
                 new CommitsRequest(
                         List.of(new GroupedCommit(id, branches, null), new GroupedCommit(aborted, branches, null))));
 
-        assertThat(reply.body().path("answers").valueStream().map(answer -> answer.path("status")
+        assertThat(reply.body().path("answers").valueStream().map(response -> response.path("status")
                         .asInt(0)))
                 .containsExactly(200, 409);
     }

@@ -2,7 +2,7 @@ package dev.concordat.verification.kit;
 
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ final class RealCoordinator {
                             Path.of(
                                     System.getProperty("test.repository", "../.."),
                                     "coordinator/target/concordat-coordinator.jar"),
-                            UnpackedJar.SMALL,
+                            UnpackedJar.SMALL_JVM_OPTIONS,
                             List.of(
                                     "--server.port=" + url.getPort(),
                                     "--concordat.cluster-id=" + CLUSTER,
@@ -40,7 +40,7 @@ final class RealCoordinator {
                                     "--concordat.data-dir=" + directory.resolve("data")),
                             url),
                     Path.of("target/coordinator.log"),
-                    ProcessLeash.around(directory));
+                    ProcessReaper.start(directory));
             process.start();
             process.awaitReady();
             return url;

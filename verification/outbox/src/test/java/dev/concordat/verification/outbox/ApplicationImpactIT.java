@@ -69,7 +69,7 @@ class ApplicationImpactIT extends BrokerCases {
         public void publish(List<Message> messages, Receipts receipts) throws InterruptedException {
             attempts.incrementAndGet();
             available.await();
-            messages.forEach(receipts::acknowledged);
+            messages.forEach(receipts::markAcknowledged);
         }
 
         @Override

@@ -70,7 +70,7 @@ class KafkaFailuresIT extends BrokerCases {
                         .map(Integer::valueOf)
                         .collect(Collectors.groupingBy(value -> value % 12))
                         .values())
-                .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+                .allSatisfy(keyValues -> assertThat(keyValues).isSorted());
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.concordat.verification.outbox;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,14 +25,14 @@ final class Rabbit implements AutoCloseable {
     private final int mapperPort = Ports.free();
     private final int distributionPort = Ports.free();
     private final Path directory;
-    private final ProcessLeash leash;
+    private final ProcessReaper leash;
     private final Process mapper;
     private @Nullable Process node;
 
     Rabbit() {
         try {
             directory = Files.createTempDirectory("concordat-rabbit");
-            leash = ProcessLeash.around(directory);
+            leash = ProcessReaper.start(directory);
             Files.writeString(directory.resolve("plugins"), "[].");
             mapper = launch(new ProcessBuilder("epmd", "-address", "127.0.0.1", "-port", Integer.toString(mapperPort)));
             start();
@@ -65,7 +65,7 @@ final class Rabbit implements AutoCloseable {
         Process process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(new File("target/rabbitmq.log")))
                 .start();
-        leash.hold(process);
+        leash.register(process);
         return process;
     }
 

@@ -50,7 +50,7 @@ public final class AuditCommand {
      * @param out the standard output
      * @param err the standard error output
      */
-    public record Ended(int code, String out, String err) {
+    public record Result(int code, String out, String err) {
 
         /** Parses the output of a run with {@code --json}. */
         public JsonNode json() {
@@ -71,45 +71,45 @@ public final class AuditCommand {
     }
 
     /** Runs the audit as the given database role, passing the password in the environment. */
-    public Ended run(String user, String... further) {
-        return run(AUDIT, user, coordinators, further);
+    public Result run(String user, String... extraArguments) {
+        return run(AUDIT, user, coordinators, extraArguments);
     }
 
     /** Runs the {@code lost} command, which lists the transactions that a restore has lost. */
-    public Ended lost(String user, String... further) {
-        return run(List.of("lost"), user, coordinators, further);
+    public Result lost(String user, String... extraArguments) {
+        return run(List.of("lost"), user, coordinators, extraArguments);
     }
 
     /** Runs the audit against the given coordinator URLs. */
-    public Ended runAt(String urls, String user, String... further) {
-        return run(AUDIT, user, urls, further);
+    public Result runAt(String urls, String user, String... extraArguments) {
+        return run(AUDIT, user, urls, extraArguments);
     }
 
-    private Ended run(List<String> command, String user, String urls, String... further) {
-        List<String> words = new ArrayList<>(List.of(
+    private Result run(List<String> command, String user, String urls, String... extraArguments) {
+        List<String> commandLine = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC"));
-        words.addAll(UnpackedJar.of(jar).words());
-        words.addAll(command);
-        words.addAll(List.of("--coordinator=" + urls, "--user=" + user));
-        words.addAll(databases);
-        words.addAll(List.of(further));
+        commandLine.addAll(UnpackedJar.of(jar).arguments());
+        commandLine.addAll(command);
+        commandLine.addAll(List.of("--coordinator=" + urls, "--user=" + user));
+        commandLine.addAll(databases);
+        commandLine.addAll(List.of(extraArguments));
         try {
             Path out = Files.createTempFile("concordat-audit-", ".out");
             Path err = Files.createTempFile("concordat-audit-", ".err");
             ProcessBuilder builder =
-                    new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
+                    new ProcessBuilder(commandLine).redirectOutput(out.toFile()).redirectError(err.toFile());
             builder.environment().put("PGPASSWORD", password);
             Process process = builder.start();
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new IllegalStateException("the audit did not end: " + Files.readString(err));
             }
-            Ended ended = new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+            Result result = new Result(process.exitValue(), Files.readString(out), Files.readString(err));
             Files.delete(out);
             Files.delete(err);
-            return ended;
+            return result;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

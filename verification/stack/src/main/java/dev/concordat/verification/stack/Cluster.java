@@ -35,21 +35,21 @@ public final class Cluster {
     public Optional<JavaProcess> leader() {
         return nodes.stream()
                 .filter(JavaProcess::isAlive)
-                .flatMap(node -> leaderSeenBy(node).stream())
+                .flatMap(node -> leaderReportedBy(node).stream())
                 .flatMap(name -> nodes.stream()
                         .filter(node -> node.isAlive() && node.name().equals(name)))
                 .findFirst();
     }
 
-    private Optional<String> leaderSeenBy(JavaProcess node) {
+    private Optional<String> leaderReportedBy(JavaProcess node) {
         try {
             HttpRequest request = HttpRequest.newBuilder(node.url().resolve("/v1/cluster"))
                     .timeout(Duration.ofSeconds(2))
                     .header("Authorization", authorization)
                     .build();
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            JsonNode leader = json.readTree(answer.body()).path("leader");
-            return answer.statusCode() == 200 && leader.isString()
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            JsonNode leader = json.readTree(response.body()).path("leader");
+            return response.statusCode() == 200 && leader.isString()
                     ? Optional.of(leader.stringValue())
                     : Optional.empty();
         } catch (IOException e) {

@@ -30,8 +30,8 @@ public final class Commands {
      * @param data the parent of the coordinators' data directories
      */
     public Commands(StackPlan plan, Path data) {
-        this(plan, data, TrainingRun::practised);
-        TrainingRun.hold(plan.repository(), System.err::println);
+        this(plan, data, TrainingRun::withCache);
+        TrainingRun.runIfNeeded(plan.repository(), System.err::println);
     }
 
     /**
@@ -49,7 +49,7 @@ public final class Commands {
     /** Returns the built jars that a stack needs. */
     static List<Path> jars(Path repository) {
         return Stream.of(COORDINATOR, BANK, TRANSFER)
-                .map(jar -> built(repository, jar))
+                .map(jar -> requireBuilt(repository, jar))
                 .toList();
     }
 
@@ -95,7 +95,7 @@ public final class Commands {
     }
 
     private JavaProcess.Command service(
-            String name, String jar, int port, Database database, List<String> furtherArguments) {
+            String name, String jar, int port, Database database, List<String> extraArguments) {
         List<String> arguments = new ArrayList<>(List.of(
                 "--concordat.participant.name=" + name,
                 "--concordat.participant.url=" + url(name, port),
@@ -106,7 +106,7 @@ public final class Commands {
         if (isMariaDb(database)) {
             arguments.add("--spring.profiles.include=mariadb");
         }
-        arguments.addAll(furtherArguments);
+        arguments.addAll(extraArguments);
         return command(name, jar, port, arguments);
     }
 
@@ -114,7 +114,7 @@ public final class Commands {
         return database.url().startsWith("jdbc:mariadb:");
     }
 
-    private static Path built(Path repository, String jar) {
+    private static Path requireBuilt(Path repository, String jar) {
         Path file = repository.resolve(jar);
         if (!Files.isRegularFile(file)) {
             throw new IllegalStateException(jar + " is missing; build it first: mvn -Dmaven.test.skip package");
@@ -122,19 +122,19 @@ public final class Commands {
         return file;
     }
 
-    private JavaProcess.Command command(String name, String jar, int port, List<String> furtherArguments) {
-        List<String> arguments = new ArrayList<>(furtherArguments);
+    private JavaProcess.Command command(String name, String jar, int port, List<String> extraArguments) {
+        List<String> arguments = new ArrayList<>(extraArguments);
         arguments.add("--server.port=" + port);
         arguments.add("--server.address=" + plan.siteOf(name).address());
         List<String> extra = plan.extraFor(name);
         arguments.removeIf(
                 argument -> extra.stream().anyMatch(other -> key(other).equals(key(argument))));
         arguments.addAll(extra);
-        UnpackedJar laidOut = layout.apply(built(plan.repository(), jar));
-        List<String> options = new ArrayList<>(UnpackedJar.SMALL);
-        options.addAll(laidOut.options());
+        UnpackedJar unpacked = layout.apply(requireBuilt(plan.repository(), jar));
+        List<String> options = new ArrayList<>(UnpackedJar.SMALL_JVM_OPTIONS);
+        options.addAll(unpacked.options());
         return new JavaProcess.Command(
-                name, plan.siteOf(name).prefix(), laidOut.jar(), options, arguments, URI.create(url(name, port)));
+                name, plan.siteOf(name).prefix(), unpacked.jar(), options, arguments, URI.create(url(name, port)));
     }
 
     private String members() {

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Load {
 
     private static final int ACCOUNTS = 100;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final TransferClient client;
-    private final ReplyCount tally = new ReplyCount();
+    private final ReplyCount counts = new ReplyCount();
     private final long seed;
     private final String run = UUID.randomUUID().toString();
 
@@ -34,8 +34,8 @@ public final class Load {
     }
 
     /** Returns the reply counters, which are updated during the run. */
-    public ReplyCount tally() {
-        return tally;
+    public ReplyCount counts() {
+        return counts;
     }
 
     /** Runs the transfers, one in flight per client, and returns when all are final. */
@@ -54,28 +54,28 @@ public final class Load {
 
     private void settle(int number) {
         String body = body(new Random(seed + number));
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        for (int life = 0; System.nanoTime() < end; life++) {
-            TransferReply reply = insist(body, "%s-%d-%d".formatted(run, number, life), end);
-            tally.count(reply);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        for (int attempt = 0; System.nanoTime() < deadline; attempt++) {
+            TransferReply reply = sendWithRetry(body, "%s-%d-%d".formatted(run, number, attempt), deadline);
+            counts.count(reply);
             if (!(reply instanceof TransferReply.Aborted)) {
                 return;
             }
-            pause(Math.min(1000, 100L << Math.min(life, 4)));
+            pause(Math.min(1000, 100L << Math.min(attempt, 4)));
         }
-        tally.count(new TransferReply.Unsettled("still aborted after " + PATIENCE));
+        counts.count(new TransferReply.Unsettled("still aborted after " + TIMEOUT));
     }
 
     /** Repeats the request, with increasing back-off, until the response is final. */
-    private TransferReply insist(String body, String key, long end) {
+    private TransferReply sendWithRetry(String body, String key, long deadline) {
         TransferReply reply = new TransferReply.Unsettled("never sent");
-        for (long wait = 20; System.nanoTime() < end; wait = Math.min(500, wait * 2)) {
+        for (long backoff = 20; System.nanoTime() < deadline; backoff = Math.min(500, backoff * 2)) {
             reply = client.send(body, key);
             if (!(reply instanceof TransferReply.Unsettled)) {
                 return reply;
             }
-            tally.retried();
-            pause(wait);
+            counts.recordRetry();
+            pause(backoff);
         }
         return reply;
     }

@@ -18,17 +18,17 @@ public final class ReplyCount {
 
     void count(TransferReply reply) {
         switch (reply) {
-            case TransferReply.Acknowledged answer -> {
-                acknowledged.add(answer.transaction());
+            case TransferReply.Acknowledged response -> {
+                acknowledged.add(response.transaction());
                 done.increment();
             }
-            case TransferReply.Refused answer -> refused.increment();
-            case TransferReply.Aborted answer -> aborted.increment();
-            case TransferReply.Unsettled answer -> unsettled.add(answer.what());
+            case TransferReply.Refused response -> refused.increment();
+            case TransferReply.Aborted response -> aborted.increment();
+            case TransferReply.Unsettled response -> unsettled.add(response.detail());
         }
     }
 
-    void retried() {
+    void recordRetry() {
         retries.increment();
     }
 

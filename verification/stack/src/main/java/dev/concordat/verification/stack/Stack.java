@@ -6,7 +6,7 @@ import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresSite;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Stack implements AutoCloseable {
 
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final StackPlan plan;
     private final Path data;
     private final LocalPostgres postgres;
@@ -39,7 +39,7 @@ public final class Stack implements AutoCloseable {
     private Stack(StackPlan plan, Path data, LocalPostgres postgres, Set<String> onMariaDb) {
         this.plan = plan;
         this.data = data;
-        this.leash = ProcessLeash.around(data);
+        this.reaper = ProcessReaper.start(data);
         this.postgres = postgres;
         LocalMySql other = onMariaDb.isEmpty() ? null : LocalMySql.start();
         this.mariaDb = other;
@@ -120,14 +120,14 @@ public final class Stack implements AutoCloseable {
 
     /** Starts another instance of the transfer service, with further arguments, and waits until it is ready. The caller stops it. */
     public JavaProcess startTransferInstance(List<String> arguments) {
-        StackPorts usual = plan.ports();
+        StackPorts basePorts = plan.ports();
         StackPorts ports = new StackPorts(
-                usual.coordinators(), usual.raft(), Ports.free(), usual.bankA(), usual.bankB(), usual.postgres());
+                basePorts.coordinators(), basePorts.raft(), Ports.free(), basePorts.bankA(), basePorts.bankB(), basePorts.postgres());
         StackPlan other = new StackPlan(plan.repository(), plan.logs(), ports, Map.of("transfer", arguments));
         JavaProcess instance = new JavaProcess(
                 new Commands(other, data).transfer(transferDatabase),
                 plan.logs().resolve("transfer-" + ports.transfer() + ".log"),
-                leash);
+                reaper);
         startAll(List.of(instance));
         return instance;
     }
@@ -138,8 +138,8 @@ public final class Stack implements AutoCloseable {
     }
 
     /** Returns a reader for the services' databases. */
-    public Books books() {
-        return new Books(bankDatabases, transferDatabase);
+    public BankLedgers ledgers() {
+        return new BankLedgers(bankDatabases, transferDatabase);
     }
 
     /** Returns the directory with one log file per process. */
@@ -157,18 +157,18 @@ public final class Stack implements AutoCloseable {
     public void close() {
         services.forEach(JavaProcess::terminate);
         coordinators.forEach(JavaProcess::terminate);
-        List<JavaProcess> ended = new ArrayList<>(processes());
-        ended.removeIf(process -> !process.isAlive());
-        ended.forEach(JavaProcess::stop);
+        List<JavaProcess> stillRunning = new ArrayList<>(processes());
+        stillRunning.removeIf(process -> !process.isAlive());
+        stillRunning.forEach(JavaProcess::stop);
         postgres.close();
         if (mariaDb != null) {
             mariaDb.close();
         }
-        leash.close();
+        reaper.close();
     }
 
     private JavaProcess process(JavaProcess.Command command) {
-        return new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), leash);
+        return new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), reaper);
     }
 
     private static void startAll(List<JavaProcess> processes) {

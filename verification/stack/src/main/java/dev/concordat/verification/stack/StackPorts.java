@@ -29,7 +29,7 @@ public record StackPorts(
     /** Allocates free ports for a stack with the given number of coordinators. */
     public static StackPorts free(int coordinators) {
         return new StackPorts(
-                some(coordinators), some(coordinators), Ports.free(), Ports.free(), Ports.free(), Ports.free());
+                freePorts(coordinators), freePorts(coordinators), Ports.free(), Ports.free(), Ports.free(), Ports.free());
     }
 
     public List<Integer> all() {
@@ -38,7 +38,7 @@ public record StackPorts(
                 .toList();
     }
 
-    private static List<Integer> some(int count) {
+    private static List<Integer> freePorts(int count) {
         return IntStream.range(0, count).mapToObj(i -> Ports.free()).toList();
     }
 }

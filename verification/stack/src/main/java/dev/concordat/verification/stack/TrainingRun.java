@@ -3,8 +3,8 @@ package dev.concordat.verification.stack;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
-import dev.concordat.verification.support.OneAtATime;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.FileMutex;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -32,11 +32,11 @@ final class TrainingRun {
     private static final String SKIP = "training.skip";
 
     /** The directory for the lock and for the logs, to which a failure message refers. */
-    private static final String PLACE = "verification/stack/target/practice";
+    private static final String WORK_DIRECTORY = "verification/stack/target/practice";
 
     private static final int TRANSFERS = 200;
     private static final int ACCOUNTS = 50;
-    private static final Duration WRITING_DOWN = Duration.ofMinutes(3);
+    private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofMinutes(3);
 
     /** Set after a failure in this JVM, because a second attempt would fail too. */
     private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
@@ -53,71 +53,71 @@ final class TrainingRun {
      * and other callers wait, also in other JVMs. If it fails, processes start without a cache.
      *
      * @param repository the root of the built source tree
-     * @param say receives progress messages, and the reason if the training run fails
+     * @param progress receives progress messages, and the reason if the training run fails
      */
-    static void hold(Path repository, Consumer<String> say) {
-        if (!UnpackedJar.isWanted() || Boolean.getBoolean(SKIP) || HAS_FAILED.get()) {
+    static void runIfNeeded(Path repository, Consumer<String> progress) {
+        if (!UnpackedJar.isEnabled() || Boolean.getBoolean(SKIP) || HAS_FAILED.get()) {
             return;
         }
         try {
-            OneAtATime.run(repository.resolve(PLACE).resolve("lock"), () -> {
+            FileMutex.run(repository.resolve(WORK_DIRECTORY).resolve("lock"), () -> {
                 List<UnpackedJar> jars = Commands.jars(repository).parallelStream()
                         .map(UnpackedJar::unpacked)
                         .toList();
-                if (!jars.stream().allMatch(jar -> jar.hasLearnt(CACHE))) {
-                    say.accept("Creating the AOT cache with a training run, once per build. It"
+                if (!jars.stream().allMatch(jar -> jar.hasCache(CACHE))) {
+                    progress.accept("Creating the AOT cache with a training run, once per build. It"
                             + " takes a minute or two and halves later startup times.");
-                    new TrainingRun(repository).play(say);
+                    new TrainingRun(repository).train(progress);
                     for (UnpackedJar jar : jars) {
-                        jar.keep(CACHE);
+                        jar.publishCache(CACHE);
                     }
                 }
                 return jars;
             });
         } catch (IOException | RuntimeException e) {
             HAS_FAILED.set(true);
-            say.accept("The training run failed, so the processes start without an AOT cache: " + e);
+            progress.accept("The training run failed, so the processes start without an AOT cache: " + e);
         }
     }
 
-    /** Returns the jar and options to start for a built jar. Call it after {@link #hold}. */
-    static UnpackedJar practised(Path jar) {
-        if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
+    /** Returns the jar and options to start for a built jar. Call it after {@link #runIfNeeded}. */
+    static UnpackedJar withCache(Path jar) {
+        if (!UnpackedJar.isEnabled() || HAS_FAILED.get()) {
             return new UnpackedJar(jar, List.of());
         }
         UnpackedJar unpacked = UnpackedJar.unpacked(jar);
-        return unpacked.hasLearnt(CACHE)
-                ? unpacked.with(CACHE)
+        return unpacked.hasCache(CACHE)
+                ? unpacked.withCache(CACHE)
                 : new UnpackedJar(unpacked.jar(), ColdStart.JVM_OPTIONS);
     }
 
-    private void play(Consumer<String> progress) throws IOException {
+    private void train(Consumer<String> progress) throws IOException {
         Path data = Files.createTempDirectory("concordat-practice-");
         // The second bank is not started. Transfers to it are aborted, which trains the abort path too.
         StackPlan plan = new StackPlan(
                 repository,
-                repository.resolve(PLACE),
+                repository.resolve(WORK_DIRECTORY),
                 ports,
                 Map.of("transfer", List.of("--transfer.banks.bank-b=" + ClosedPort.URL)));
         Commands commands =
-                new Commands(plan, data, jar -> UnpackedJar.unpacked(jar).learning(CACHE));
-        try (ProcessLeash leash = ProcessLeash.around(data);
+                new Commands(plan, data, jar -> UnpackedJar.unpacked(jar).forTraining(CACHE));
+        try (ProcessReaper reaper = ProcessReaper.start(data);
                 LocalPostgres postgres = LocalPostgres.start()) {
-            List<JavaProcess> players = List.of(
+            List<JavaProcess> processes = List.of(
                             commands.coordinator(0),
                             commands.bank("bank-a", ports.bankA(), postgres.createDatabase("bank")),
                             commands.transfer(postgres.createDatabase("transfer")))
                     .stream()
-                    .map(command -> new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), leash))
+                    .map(command -> new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), reaper))
                     .toList();
             progress.accept("Training run 1/3: starting a coordinator, a bank and the transfer service");
-            players.forEach(JavaProcess::start);
-            players.forEach(JavaProcess::awaitReady);
+            processes.forEach(JavaProcess::start);
+            processes.forEach(JavaProcess::awaitReady);
             progress.accept("Training run 2/3: sending " + TRANSFERS + " transfers");
-            transfer(players.getLast());
+            transfer(processes.getLast());
             progress.accept("Training run 3/3: writing the AOT cache");
-            players.forEach(JavaProcess::terminate);
-            players.forEach(player -> player.awaitEnd(WRITING_DOWN));
+            processes.forEach(JavaProcess::terminate);
+            processes.forEach(process -> process.awaitExit(CACHE_WRITE_TIMEOUT));
         }
     }
 

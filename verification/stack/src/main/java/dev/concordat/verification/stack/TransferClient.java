@@ -31,8 +31,8 @@ public final class TransferClient {
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return meaning(answer.statusCode(), json.readTree(answer.body()));
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            return classify(response.statusCode(), json.readTree(response.body()));
         } catch (IOException e) {
             return new TransferReply.Unsettled(e.toString());
         } catch (InterruptedException e) {
@@ -41,7 +41,7 @@ public final class TransferClient {
         }
     }
 
-    private static TransferReply meaning(int status, JsonNode body) {
+    private static TransferReply classify(int status, JsonNode body) {
         String type = body.path("type").asString("");
         if (status == 201) {
             return new TransferReply.Acknowledged(body.path("transaction").asString());

@@ -19,7 +19,7 @@ public sealed interface TransferReply {
     /**
      * The outcome is not known yet, so the client must retry with the same key.
      *
-     * @param what the error or unexpected response
+     * @param detail the error or unexpected response
      */
-    record Unsettled(String what) implements TransferReply {}
+    record Unsettled(String detail) implements TransferReply {}
 }

@@ -22,9 +22,9 @@ public final class FlightRecording {
     /** Records only the events that the settings name, such as {@code +jdk.FileForce#enabled=true}. */
     public static FlightRecording start(ProcessHandle jvm, List<String> settings)
             throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("JFR.start", NAME, "settings=none"));
-        words.addAll(settings);
-        Jcmd.ask(jvm, words);
+        List<String> commandLine = new ArrayList<>(List.of("JFR.start", NAME, "settings=none"));
+        commandLine.addAll(settings);
+        Jcmd.run(jvm, commandLine);
         return new FlightRecording(jvm);
     }
 
@@ -32,7 +32,7 @@ public final class FlightRecording {
     public List<RecordedEvent> stop() throws IOException, InterruptedException {
         Path file = Files.createTempFile("concordat-figures-", ".jfr");
         try {
-            Jcmd.ask(jvm, List.of("JFR.stop", NAME, "filename=" + file));
+            Jcmd.run(jvm, List.of("JFR.stop", NAME, "filename=" + file));
             return RecordingFile.readAllEvents(file);
         } finally {
             Files.delete(file);

@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JavaProcess {
 
-    private static final Duration START_LIMIT = Duration.ofMinutes(4);
-    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Command command;
     private final Path log;
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private volatile @Nullable Process process;
 
     /** Creates the handle without launching the process; see {@link #start}. */
-    public JavaProcess(Command command, Path log, ProcessLeash leash) {
+    public JavaProcess(Command command, Path log, ProcessReaper reaper) {
         this.command = command;
         this.log = log;
-        this.leash = leash;
+        this.reaper = reaper;
     }
 
     /**
@@ -78,7 +78,7 @@ public final class JavaProcess {
 
     /** Returns the pid of the current or most recent process. */
     public long pid() {
-        return running().pid();
+        return requireStarted().pid();
     }
 
     /** Returns the exit code as a shell reports it, or empty if the process is running or was never started. */
@@ -92,18 +92,18 @@ public final class JavaProcess {
         if (isAlive()) {
             throw new IllegalStateException(name() + " is running");
         }
-        List<String> words = new ArrayList<>(command.prefix());
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(command.options());
-        words.addAll(List.of("-jar", command.jar().toString()));
-        words.addAll(command.arguments());
+        List<String> commandLine = new ArrayList<>(command.prefix());
+        commandLine.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        commandLine.addAll(command.options());
+        commandLine.addAll(List.of("-jar", command.jar().toString()));
+        commandLine.addAll(command.arguments());
         try {
             Files.createDirectories(log.toAbsolutePath().getParent());
-            Process started = new ProcessBuilder(words)
+            Process started = new ProcessBuilder(commandLine)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
-            leash.hold(started);
+            reaper.register(started);
             process = started;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + name(), e);
@@ -116,25 +116,25 @@ public final class JavaProcess {
      * @throws IllegalStateException if the process exits or is not ready in time; the message names the log
      */
     public void awaitReady() {
-        Process running = running();
-        long end = System.nanoTime() + START_LIMIT.toNanos();
-        while (System.nanoTime() < end) {
+        Process running = requireStarted();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (System.nanoTime() < deadline) {
             if (isReady()) {
                 return;
             }
-            if (ended(running, Duration.ofMillis(100))) {
+            if (waitForExit(running, Duration.ofMillis(100))) {
                 throw new IllegalStateException(
                         "%s ended with code %d; see %s".formatted(name(), running.exitValue(), log));
             }
         }
-        throw new IllegalStateException("%s is not ready after %s; see %s".formatted(name(), START_LIMIT, log));
+        throw new IllegalStateException("%s is not ready after %s; see %s".formatted(name(), START_TIMEOUT, log));
     }
 
     /** Kills the process, like {@code kill -9}, and waits for it to exit. */
     public void kill() {
-        Process running = running();
+        Process running = requireStarted();
         running.destroyForcibly();
-        ended(running, STOP_LIMIT);
+        waitForExit(running, STOP_TIMEOUT);
     }
 
     /** Requests a graceful shutdown without waiting for it. */
@@ -149,17 +149,17 @@ public final class JavaProcess {
      *
      * @throws IllegalStateException if it is still running after the limit
      */
-    public void awaitEnd(Duration limit) {
-        if (!ended(running(), limit)) {
+    public void awaitExit(Duration limit) {
+        if (!waitForExit(requireStarted(), limit)) {
             throw new IllegalStateException("%s still runs after %s; see %s".formatted(name(), limit, log));
         }
     }
 
     /** Shuts the process down gracefully, and kills it if that takes too long. */
     public void stop() {
-        Process running = running();
+        Process running = requireStarted();
         running.destroy();
-        if (!ended(running, STOP_LIMIT)) {
+        if (!waitForExit(running, STOP_TIMEOUT)) {
             kill();
         }
     }
@@ -179,14 +179,14 @@ public final class JavaProcess {
         }
     }
 
-    private Process running() {
+    private Process requireStarted() {
         if (process == null) {
             throw new IllegalStateException(name() + " was never started");
         }
         return process;
     }
 
-    private static boolean ended(Process process, Duration limit) {
+    private static boolean waitForExit(Process process, Duration limit) {
         try {
             return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

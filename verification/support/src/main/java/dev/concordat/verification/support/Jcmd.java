@@ -17,23 +17,23 @@ public final class Jcmd {
      *
      * @throws IllegalStateException if the command fails
      */
-    public static String ask(ProcessHandle jvm, List<String> words) throws IOException, InterruptedException {
+    public static String run(ProcessHandle jvm, List<String> commandLine) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(JCMD.toString(), Long.toString(jvm.pid()));
-        builder.command().addAll(words);
+        builder.command().addAll(commandLine);
         // Not a pipe: a JVM that inspects itself cannot drain one while it is paused for the command.
-        Path answer = Files.createTempFile("concordat-jcmd-", ".txt");
+        Path outputFile = Files.createTempFile("concordat-jcmd-", ".txt");
         try {
             int code = builder.redirectErrorStream(true)
-                    .redirectOutput(answer.toFile())
+                    .redirectOutput(outputFile.toFile())
                     .start()
                     .waitFor();
-            String said = Files.readString(answer);
+            String output = Files.readString(outputFile);
             if (code != 0) {
-                throw new IllegalStateException(builder.command() + " failed: " + said);
+                throw new IllegalStateException(builder.command() + " failed: " + output);
             }
-            return said;
+            return output;
         } finally {
-            Files.delete(answer);
+            Files.delete(outputFile);
         }
     }
 }

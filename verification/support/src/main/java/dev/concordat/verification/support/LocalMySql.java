@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalMySql implements MySqlServer {
 
-    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final Path home;
     private final Path directory;
     private final int port;
     private final List<String> options;
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final AtomicInteger databases = new AtomicInteger();
     private @Nullable Process server;
 
@@ -37,7 +37,7 @@ public final class LocalMySql implements MySqlServer {
         this.directory = directory;
         this.port = port;
         this.options = options;
-        this.leash = ProcessLeash.around(directory);
+        this.reaper = ProcessReaper.start(directory);
     }
 
     /** Starts a new server on a free port, with further command-line options such as {@code --log-bin}. */
@@ -126,7 +126,7 @@ public final class LocalMySql implements MySqlServer {
     }
 
     /** As {@link #restart}, with further options for this run. */
-    public synchronized void restartWith(String... further) {
+    public synchronized void restartWith(String... extraOptions) {
         if (isAlive()) {
             throw new IllegalStateException("the server is running");
         }
@@ -142,7 +142,7 @@ public final class LocalMySql implements MySqlServer {
                         ? List.of("--loose-skip-ssl")
                         : List.of("--mysqlx=off", "--tls-version=", "--log-bin-trust-function-creators"));
         arguments.addAll(options);
-        arguments.addAll(List.of(further));
+        arguments.addAll(List.of(extraOptions));
         try {
             server = run(isMariaDb() ? "mariadbd" : "mysqld", arguments);
             awaitConnection(server);
@@ -156,7 +156,7 @@ public final class LocalMySql implements MySqlServer {
         if (server != null) {
             crash();
         }
-        leash.close();
+        reaper.close();
     }
 
     private void initialize() throws IOException {
@@ -164,13 +164,13 @@ public final class LocalMySql implements MySqlServer {
                 ? run(
                         "mariadb-install-db",
                         List.of("--auth-root-authentication-method=normal", "--skip-test-db", "--force"))
-                : run("mysqld", List.of("--initialize-insecure", "--init-file=" + rootFromLoopback()));
+                : run("mysqld", List.of("--initialize-insecure", "--init-file=" + writeRootInitFile()));
         if (installer.onExit().join().exitValue() != 0) {
             throw new IllegalStateException("the data directory was not initialized: " + Files.readString(log()));
         }
     }
 
-    private Path rootFromLoopback() throws IOException {
+    private Path writeRootInitFile() throws IOException {
         return Files.writeString(directory.resolve("root.sql"), """
                 create user root@'127.0.0.1';
                 grant all on *.* to root@'127.0.0.1' with grant option;
@@ -178,7 +178,7 @@ public final class LocalMySql implements MySqlServer {
     }
 
     private Process run(String program, List<String> arguments) throws IOException {
-        List<String> words = new ArrayList<>(List.of(
+        List<String> commandLine = new ArrayList<>(List.of(
                 find(program)
                         .orElseThrow(() -> new IllegalStateException(program + " is not in " + home))
                         .toString(),
@@ -190,14 +190,14 @@ public final class LocalMySql implements MySqlServer {
                 "--performance-schema=off",
                 isMariaDb() ? "--innodb-log-file-size=16M" : "--innodb-redo-log-capacity=16M"));
         if (System.getProperty("user.name").equals("root")) {
-            words.add("--user=root");
+            commandLine.add("--user=root");
         }
-        words.addAll(arguments);
-        Process process = new ProcessBuilder(words)
+        commandLine.addAll(arguments);
+        Process process = new ProcessBuilder(commandLine)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
-        leash.hold(process);
+        reaper.register(process);
         return process;
     }
 
@@ -209,9 +209,9 @@ public final class LocalMySql implements MySqlServer {
     }
 
     private void awaitConnection(Process process) throws IOException {
-        long end = System.nanoTime() + START_LIMIT.toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         SQLException last = null;
-        while (process.isAlive() && System.nanoTime() - end < 0) {
+        while (process.isAlive() && System.nanoTime() - deadline < 0) {
             try (Connection connection = admin().connect()) {
                 if (connection.isValid(1)) {
                     return;

@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalPostgres implements PostgresServer {
 
-    private static final Duration START_LIMIT = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final Path home;
     private final Path directory;
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final PostgresSite site;
     private final AtomicInteger databases = new AtomicInteger();
     private @Nullable Process postmaster;
@@ -38,7 +38,7 @@ public final class LocalPostgres implements PostgresServer {
         this.home = home;
         this.directory = directory;
         this.site = site;
-        this.leash = ProcessLeash.around(directory);
+        this.reaper = ProcessReaper.start(directory);
     }
 
     /** Starts a new server on a free port, with its data in the temporary directory. */
@@ -58,7 +58,7 @@ public final class LocalPostgres implements PostgresServer {
                     ? Files.createTempDirectory("concordat-pg-")
                     : Files.createDirectories(site.directory());
             LocalPostgres server = new LocalPostgres(PostgresBinaries.unpacked(), directory, site);
-            server.initialise();
+            server.initialize();
             server.restart();
             DatabaseFactory.createRole(server.admin());
             return server;
@@ -192,9 +192,9 @@ public final class LocalPostgres implements PostgresServer {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                     .start();
-            leash.hold(process);
+            reaper.register(process);
             postmaster = process;
-            awaitAnswer(process);
+            awaitConnection(process);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start PostgreSQL", e);
         }
@@ -205,10 +205,10 @@ public final class LocalPostgres implements PostgresServer {
         if (postmaster != null) {
             stop();
         }
-        leash.close();
+        reaper.close();
     }
 
-    private void initialise() throws IOException {
+    private void initialize() throws IOException {
         Process initdb = command(
                         "bin/initdb",
                         "-D",
@@ -225,7 +225,7 @@ public final class LocalPostgres implements PostgresServer {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
-        leash.hold(initdb);
+        reaper.register(initdb);
         if (await(initdb) != 0) {
             throw new IllegalStateException("initdb failed: " + Files.readString(log()));
         }
@@ -248,9 +248,9 @@ public final class LocalPostgres implements PostgresServer {
         }
     }
 
-    private void awaitAnswer(Process process) throws IOException {
-        long end = System.nanoTime() + START_LIMIT.toNanos();
-        while (process.isAlive() && System.nanoTime() < end) {
+    private void awaitConnection(Process process) throws IOException {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (process.isAlive() && System.nanoTime() < deadline) {
             try (Connection connection = admin().connect()) {
                 if (connection.isValid(1)) {
                     return;
@@ -273,13 +273,13 @@ public final class LocalPostgres implements PostgresServer {
 
     /** PostgreSQL refuses to run as root. In a user namespace without a mapping, it runs as the user {@code nobody}. */
     private ProcessBuilder command(String binary, String... arguments) {
-        List<String> words = new ArrayList<>(site.prefix());
+        List<String> commandLine = new ArrayList<>(site.prefix());
         if (System.getProperty("user.name").equals("root")) {
-            words.addAll(List.of("unshare", "-U"));
+            commandLine.addAll(List.of("unshare", "-U"));
         }
-        words.add(home.resolve(binary).toString());
-        words.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(words);
+        commandLine.add(home.resolve(binary).toString());
+        commandLine.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(commandLine);
         builder.environment().put("LC_ALL", "C");
         return builder;
     }

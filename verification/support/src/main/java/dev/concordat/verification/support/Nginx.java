@@ -22,14 +22,14 @@ import java.util.stream.Stream;
  */
 public final class Nginx implements AutoCloseable {
 
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     private final URI url;
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
 
-    private Nginx(URI url, ProcessLeash leash) {
+    private Nginx(URI url, ProcessReaper reaper) {
         this.url = url;
-        this.leash = leash;
+        this.reaper = reaper;
     }
 
     /** Whether nginx is on the PATH, or in {@code /usr/sbin}, which is not on the PATH of ordinary Debian users. */
@@ -59,14 +59,14 @@ public final class Nginx implements AutoCloseable {
                 servers.append("server ").append(address(upstream)).append("; ");
             }
             Path directory = Files.createTempDirectory("concordat-nginx-");
-            Nginx nginx = new Nginx(url, ProcessLeash.around(directory));
+            Nginx nginx = new Nginx(url, ProcessReaper.start(directory));
             Path file = Files.writeString(directory.resolve("nginx.conf"), configuration(servers, address(url), path));
             Files.createDirectories(log.toAbsolutePath().getParent());
             Process process = new ProcessBuilder(executable.toString(), "-p", directory + "/", "-c", file.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
-            nginx.leash.hold(process);
+            nginx.reaper.register(process);
             nginx.awaitListening(process, log);
             return nginx;
         } catch (IOException e) {
@@ -84,7 +84,7 @@ public final class Nginx implements AutoCloseable {
 
     @Override
     public void close() {
-        leash.close();
+        reaper.close();
     }
 
     /** A single process, so that killing it leaves no worker behind. */
@@ -128,7 +128,7 @@ public final class Nginx implements AutoCloseable {
     }
 
     private void awaitListening(Process process, Path log) throws InterruptedException {
-        long end = System.nanoTime() + START_LIMIT.toNanos();
+        long end = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!isListening()) {
             if (process.waitFor(20, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
                 close();

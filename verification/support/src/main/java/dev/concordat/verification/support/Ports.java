@@ -16,31 +16,31 @@ public final class Ports {
     /** The range lies below the ephemeral ports, so no outgoing connection takes a port while its process is down. */
     private static final int FIRST = 15_000;
 
-    private static final int BEYOND = 32_000;
+    private static final int END_EXCLUSIVE = 32_000;
     private static final int TRIES = 100;
 
     /**
      * Reservations of the allocated ports. Tests run in parallel, also in other JVMs, and a port appears free until its
      * process starts. The allocating JVM therefore binds the same UDP port, which is otherwise unused, until it exits.
      */
-    private static final Queue<DatagramSocket> GIVEN = new ConcurrentLinkedQueue<>();
+    private static final Queue<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
 
     private Ports() {}
 
     /** Returns a port that is currently unused and is not allocated again while this JVM runs. */
     public static int free() {
         for (int i = 0; i < TRIES; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, BEYOND);
-            if (isFree(port) && take(port)) {
+            int port = ThreadLocalRandom.current().nextInt(FIRST, END_EXCLUSIVE);
+            if (isFree(port) && reserve(port)) {
                 return port;
             }
         }
         throw new IllegalStateException("no free port");
     }
 
-    private static boolean take(int port) {
+    private static boolean reserve(int port) {
         try {
-            return GIVEN.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+            return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
         } catch (SocketException taken) {
             return false;
         }

@@ -57,18 +57,18 @@ final class PostgresBinaries {
      * installation must never be used.
      */
     private static void unpack(URL archive, Path home) throws IOException {
-        Path fresh = Files.createTempDirectory(home.getParent(), home.getFileName() + ".");
+        Path staging = Files.createTempDirectory(home.getParent(), home.getFileName() + ".");
         try (InputStream raw = archive.openStream();
                 var tar = new TarArchiveInputStream(new XZInputStream(new BufferedInputStream(raw)))) {
             for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-                extract(tar, entry, fresh);
+                extract(tar, entry, staging);
             }
         }
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(staging, PosixFilePermissions.fromString("rwxr-xr-x"));
         try {
-            Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staging, home, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileAlreadyExistsException | DirectoryNotEmptyException | AtomicMoveNotSupportedException e) {
-            Directories.delete(fresh);
+            Directories.delete(staging);
         }
     }
 

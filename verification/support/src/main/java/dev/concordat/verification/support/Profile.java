@@ -35,10 +35,10 @@ public final class Profile {
     }
 
     /** The totals of one JVM for all operations, with times in microseconds. */
-    private record Column(Usage used, Map<Layer, Double> layers) {
+    private record Column(CpuUsage usage, Map<Layer, Double> layers) {
 
         double notSampled() {
-            return micros(used.cpu().minus(used.compiling()).minus(used.collecting()))
+            return micros(usage.cpu().minus(usage.jitTime()).minus(usage.gcTime()))
                     - layers.values().stream().mapToDouble(Double::doubleValue).sum();
         }
     }
@@ -56,11 +56,11 @@ public final class Profile {
             recordings.add(FlightRecording.start(jvm, SETTINGS));
         }
         load.run();
-        List<Usage> before = WarmUp.usages(jvms.values());
+        List<CpuUsage> before = WarmUp.usages(jvms.values());
         Instant from = Instant.now();
         double operations = load.run();
         Instant to = Instant.now();
-        List<Usage> after = WarmUp.usages(jvms.values());
+        List<CpuUsage> after = WarmUp.usages(jvms.values());
         List<Column> columns = new ArrayList<>();
         for (int i = 0; i < jvms.size(); i++) {
             columns.add(new Column(
@@ -76,17 +76,17 @@ public final class Profile {
      *
      * @return a Markdown table
      */
-    public static String ofStart(String title, Usage used) {
+    public static String ofStartup(String title, CpuUsage usage) {
         Map<String, Duration> rows = new LinkedHashMap<>();
         Predicate<String> main = name -> name.equals("java");
-        rows.put("main thread: Spring, Tomcat, opening the log or the database", used.cpuOf(main));
+        rows.put("main thread: Spring, Tomcat, opening the log or the database", usage.cpuOf(main));
         // Ratis thread names start with the node id, and Linux truncates the rest.
-        rows.put("threads of Ratis: reading and applying the log", used.cpuOf(name -> name.matches("n\\d+[-@].*")));
-        rows.put("compilers", used.compiling());
-        rows.put("collector", used.collecting());
-        rows.put("others, and those that have ended", rows.values().stream().reduce(used.cpu(), Duration::minus));
-        rows.put("**all**", used.cpu());
-        rows.put("besides, the main thread has waited for a processor", used.queuedOf(main));
+        rows.put("threads of Ratis: reading and applying the log", usage.cpuOf(name -> name.matches("n\\d+[-@].*")));
+        rows.put("compilers", usage.jitTime());
+        rows.put("collector", usage.gcTime());
+        rows.put("others, and those that have ended", rows.values().stream().reduce(usage.cpu(), Duration::minus));
+        rows.put("**all**", usage.cpu());
+        rows.put("besides, the main thread has waited for a processor", usage.queuedOf(main));
         return rows.entrySet().stream()
                 .filter(row -> !row.getValue().isZero())
                 .map(row -> String.format(
@@ -123,19 +123,19 @@ public final class Profile {
             }
         }
         return rows
-                + row("compilers", columns, column -> micros(column.used().compiling()) / operations)
-                + row("collector", columns, column -> micros(column.used().collecting()) / operations)
+                + row("compilers", columns, column -> micros(column.usage().jitTime()) / operations)
+                + row("collector", columns, column -> micros(column.usage().gcTime()) / operations)
                 + row("not sampled: parking, the recorder", columns, column -> column.notSampled() / operations)
-                + row("**all**", columns, column -> micros(column.used().cpu()) / operations)
+                + row("**all**", columns, column -> micros(column.usage().cpu()) / operations)
                 + row(
                         "times that a lasting thread waits",
                         columns,
-                        column -> column.used().waits() / operations);
+                        column -> column.usage().waits() / operations);
     }
 
-    private static String row(String title, List<Column> columns, ToDoubleFunction<Column> figure) {
+    private static String row(String title, List<Column> columns, ToDoubleFunction<Column> metric) {
         return columns.stream()
-                .mapToDouble(figure)
+                .mapToDouble(metric)
                 .mapToObj(value -> String.format(Locale.ROOT, value > 0 && value < 10 ? "%.1f" : "%,.0f", value))
                 .collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
     }

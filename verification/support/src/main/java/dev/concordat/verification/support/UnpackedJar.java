@@ -22,13 +22,13 @@ import java.util.stream.Stream;
 public record UnpackedJar(Path jar, List<String> options) {
 
     /** The system property that the build sets for integration tests. Without it, jars are started as shipped. */
-    private static final String WANTED = "quick.start";
+    private static final String ENABLED_PROPERTY = "quick.start";
 
     /**
      * JVM options for running many JVMs on a small machine, not for benchmarks. An AOT cache is valid only for the same
      * collector and JIT compilers.
      */
-    public static final List<String> SMALL =
+    public static final List<String> SMALL_JVM_OPTIONS =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC", "-Xmx256m");
 
     private static final String QUIET = "-Xlog:aot=off";
@@ -37,9 +37,9 @@ public record UnpackedJar(Path jar, List<String> options) {
      * Lowers the compile threshold from 200 calls to 10 during training, because methods that are compiled then are
      * compiled immediately in later runs.
      */
-    private static final String CALLED_OFTEN = "-XX:CompileThresholdScaling=0.05";
+    private static final String LOW_COMPILE_THRESHOLD = "-XX:CompileThresholdScaling=0.05";
 
-    private static final String OF_A_START = "start.aot";
+    private static final String STARTUP_CACHE = "start.aot";
     private static final long LIMIT_MINUTES = 5;
 
     public UnpackedJar {
@@ -47,8 +47,8 @@ public record UnpackedJar(Path jar, List<String> options) {
     }
 
     /** Whether jars should be extracted and cached. */
-    public static boolean isWanted() {
-        return Boolean.getBoolean(WANTED);
+    public static boolean isEnabled() {
+        return Boolean.getBoolean(ENABLED_PROPERTY);
     }
 
     /**
@@ -58,21 +58,21 @@ public record UnpackedJar(Path jar, List<String> options) {
      * @throws IllegalStateException if the jar cannot be unpacked or does not start; the message contains its output
      */
     public static UnpackedJar of(Path jar) {
-        if (!isWanted()) {
+        if (!isEnabled()) {
             return new UnpackedJar(jar, List.of());
         }
         UnpackedJar unpacked = unpacked(jar);
         try {
-            OneAtATime.run(unpacked.beside("lock"), () -> {
-                if (!unpacked.hasLearnt(OF_A_START)) {
-                    unpacked.practise();
+            FileMutex.run(unpacked.sibling("lock"), () -> {
+                if (!unpacked.hasCache(STARTUP_CACHE)) {
+                    unpacked.train();
                 }
                 return unpacked;
             });
         } catch (IOException e) {
             throw new UncheckedIOException("cannot lay out " + jar + ": " + e, e);
         }
-        return unpacked.with(OF_A_START);
+        return unpacked.withCache(STARTUP_CACHE);
     }
 
     /** Returns the extracted jar, without an AOT cache. */
@@ -80,7 +80,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         Path built = jar.toAbsolutePath().normalize();
         Path home = built.resolveSibling("quick");
         try {
-            return OneAtATime.run(home.resolve("lock"), () -> {
+            return FileMutex.run(home.resolve("lock"), () -> {
                 Path directory = home.resolve(Files.size(built) + "-"
                         + Files.getLastModifiedTime(built).toMillis());
                 if (!Files.exists(directory)) {
@@ -102,16 +102,16 @@ public record UnpackedJar(Path jar, List<String> options) {
     }
 
     /** Returns the part of the command line between the JVM options and the application arguments. */
-    public List<String> words() {
+    public List<String> arguments() {
         return Stream.concat(options.stream(), Stream.of("-jar", jar.toString()))
                 .toList();
     }
 
     /**
      * Returns this jar set up for a training run. Its JVM writes the AOT cache during a graceful shutdown, which takes
-     * seconds; see {@link #keep}.
+     * seconds; see {@link #publishCache}.
      */
-    public UnpackedJar learning(String cache) {
+    public UnpackedJar forTraining(String cache) {
         try {
             // Remove the leftovers of a JVM that was killed while writing the cache.
             Files.deleteIfExists(draft(cache));
@@ -119,50 +119,50 @@ public record UnpackedJar(Path jar, List<String> options) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new UnpackedJar(jar, List.of("-XX:AOTCacheOutput=" + draft(cache), QUIET, CALLED_OFTEN));
+        return new UnpackedJar(jar, List.of("-XX:AOTCacheOutput=" + draft(cache), QUIET, LOW_COMPILE_THRESHOLD));
     }
 
     /** Publishes the output of a training run as the cache with the given name. */
-    public void keep(String cache) throws IOException {
-        Files.move(draft(cache), kept(cache), StandardCopyOption.ATOMIC_MOVE);
+    public void publishCache(String cache) throws IOException {
+        Files.move(draft(cache), cacheFile(cache), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    public boolean hasLearnt(String cache) {
-        return Files.exists(kept(cache));
+    public boolean hasCache(String cache) {
+        return Files.exists(cacheFile(cache));
     }
 
     /**
      * Returns this jar set up to use the named cache. AOT logging is off, because a JVM with an agent ignores the cache
      * and would report that in the program's output.
      */
-    public UnpackedJar with(String cache) {
-        return new UnpackedJar(jar, List.of("-XX:AOTCache=" + kept(cache), QUIET));
+    public UnpackedJar withCache(String cache) {
+        return new UnpackedJar(jar, List.of("-XX:AOTCache=" + cacheFile(cache), QUIET));
     }
 
     /** The file name includes the JVM's version and vendor, because no other JVM build can use the cache. */
-    private Path kept(String cache) {
-        String maker = Integer.toHexString(
+    private Path cacheFile(String cache) {
+        String vendor = Integer.toHexString(
                 System.getProperty("java.vendor.version", "").hashCode());
-        return beside(Runtime.version() + "-" + maker + "-" + cache);
+        return sibling(Runtime.version() + "-" + vendor + "-" + cache);
     }
 
     private Path draft(String cache) {
-        return beside("draft-" + cache);
+        return sibling("draft-" + cache);
     }
 
-    private Path beside(String name) {
+    private Path sibling(String name) {
         return jar.resolveSibling(name);
     }
 
     /** Performs a training run in a temporary directory. The application exits as soon as its beans are created. */
-    private void practise() throws IOException {
+    private void train() throws IOException {
         Path directory = Files.createTempDirectory("concordat-quick-");
         try {
-            List<String> words = new ArrayList<>(List.of("-Dspring.context.exit=onRefresh"));
-            words.addAll(learning(OF_A_START).words());
-            words.add("--concordat.raft.address=127.0.0.1:" + Ports.free());
-            run(directory, words);
-            keep(OF_A_START);
+            List<String> commandLine = new ArrayList<>(List.of("-Dspring.context.exit=onRefresh"));
+            commandLine.addAll(forTraining(STARTUP_CACHE).arguments());
+            commandLine.add("--concordat.raft.address=127.0.0.1:" + Ports.free());
+            run(directory, commandLine);
+            publishCache(STARTUP_CACHE);
         } finally {
             Directories.delete(directory);
         }
@@ -172,7 +172,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         File output = Files.createTempFile("concordat-quick-", ".log").toFile();
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        builder.command().addAll(SMALL);
+        builder.command().addAll(SMALL_JVM_OPTIONS);
         builder.command().addAll(arguments);
         Process process = builder.directory(directory.toFile())
                 .redirectErrorStream(true)

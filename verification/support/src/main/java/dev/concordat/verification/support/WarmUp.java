@@ -13,25 +13,25 @@ import java.util.List;
 public final class WarmUp {
 
     /** The share of CPU time below which the compilers count as quiet. */
-    private static final double QUIET = 0.05;
+    private static final double MAX_JIT_SHARE = 0.05;
 
     /** The relative throughput difference up to which two slices agree. */
-    private static final double AGREED = 0.1;
+    private static final double RATE_TOLERANCE = 0.1;
 
     /** The number of consecutive quiet slices required. A single one may be only a pause in compilation. */
-    private static final int ENOUGH = 3;
+    private static final int REQUIRED_QUIET_SLICES = 3;
 
     private static final PrintStream OUT = System.out;
 
-    private final Duration longest;
+    private final Duration timeout;
 
     /**
      * Creates a warm-up with a time limit.
      *
-     * @param longest the time after which the warm-up ends even if it is incomplete
+     * @param timeout the time after which the warm-up ends even if it is incomplete
      */
-    public WarmUp(Duration longest) {
-        this.longest = longest;
+    public WarmUp(Duration timeout) {
+        this.timeout = timeout;
     }
 
     /** A few seconds of load. */
@@ -45,48 +45,48 @@ public final class WarmUp {
      * Runs slices until the compilers have been quiet for three and the last two agree within 10%, then prints the
      * result.
      *
-     * @param what the label to print
+     * @param label the label to print
      * @return whether the warm-up converged within its limit
      */
-    public boolean run(String what, Collection<ProcessHandle> jvms, Slice slice) throws InterruptedException {
+    public boolean run(String label, Collection<ProcessHandle> jvms, Slice slice) throws InterruptedException {
         long begin = System.nanoTime();
         double rateBefore = 0;
-        int quiet = 0;
+        int quietSlices = 0;
         while (true) {
-            List<Usage> before = usages(jvms);
+            List<CpuUsage> before = usages(jvms);
             double rate = slice.run();
-            double compiling = compiling(before, usages(jvms));
-            quiet = compiling < QUIET ? quiet + 1 : 0;
-            boolean isWarm = quiet >= ENOUGH && Math.abs(rate - rateBefore) <= AGREED * Math.max(rate, rateBefore);
-            Duration taken = Duration.ofNanos(System.nanoTime() - begin);
-            if (isWarm || taken.compareTo(longest) > 0) {
-                end(what, isWarm, taken, compiling);
+            double jitShare = jitShare(before, usages(jvms));
+            quietSlices = jitShare < MAX_JIT_SHARE ? quietSlices + 1 : 0;
+            boolean isWarm = quietSlices >= REQUIRED_QUIET_SLICES && Math.abs(rate - rateBefore) <= RATE_TOLERANCE * Math.max(rate, rateBefore);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - begin);
+            if (isWarm || elapsed.compareTo(timeout) > 0) {
+                printResult(label, isWarm, elapsed, jitShare);
                 return isWarm;
             }
             rateBefore = rate;
         }
     }
 
-    private void end(String what, boolean isWarm, Duration taken, double compiling) {
+    private void printResult(String label, boolean isWarm, Duration elapsed, double jitShare) {
         OUT.printf(
                 "%s: %s after %d s, compilers take %.0f %%%n",
-                what, isWarm ? "warm" : "NOT WARM", taken.toSeconds(), 100 * compiling);
+                label, isWarm ? "warm" : "NOT WARM", elapsed.toSeconds(), 100 * jitShare);
     }
 
     /** Returns the usage of each JVM, in iteration order. */
-    public static List<Usage> usages(Collection<ProcessHandle> jvms) {
-        return jvms.stream().map(Usage::of).toList();
+    public static List<CpuUsage> usages(Collection<ProcessHandle> jvms) {
+        return jvms.stream().map(CpuUsage::of).toList();
     }
 
     /** Returns the compilers' share of the CPU time between two readings of the same JVMs, from 0 to 1. */
-    public static double compiling(List<Usage> before, List<Usage> after) {
-        double compiling = 0;
-        double all = 0;
+    public static double jitShare(List<CpuUsage> before, List<CpuUsage> after) {
+        double jitNanos = 0;
+        double totalNanos = 0;
         for (int i = 0; i < before.size(); i++) {
-            Usage used = after.get(i).since(before.get(i));
-            compiling += used.compiling().toNanos();
-            all += used.cpu().toNanos();
+            CpuUsage used = after.get(i).since(before.get(i));
+            jitNanos += used.jitTime().toNanos();
+            totalNanos += used.cpu().toNanos();
         }
-        return all == 0 ? 0 : compiling / all;
+        return totalNanos == 0 ? 0 : jitNanos / totalNanos;
     }
 }

@@ -30,8 +30,8 @@ class WarmUpTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void findsCompilerThreadsOfThisJvm() {
-        Usage used = Usage.of(ProcessHandle.current());
+        CpuUsage used = CpuUsage.of(ProcessHandle.current());
 
-        assertThat(used.compiling()).isPositive().isLessThan(used.cpu());
+        assertThat(used.jitTime()).isPositive().isLessThan(used.cpu());
     }
 }

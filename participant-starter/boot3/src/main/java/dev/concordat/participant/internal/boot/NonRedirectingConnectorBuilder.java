@@ -15,13 +15,13 @@ public record NonRedirectingConnectorBuilder(ClientHttpConnectorBuilder<?> build
 
     @Override
     public ClientHttpConnector build(@Nullable ClientHttpConnectorSettings settings) {
-        ClientHttpConnector wanted = builder.build(settings);
-        ClientHttpConnectorSettings given = settings == null ? ClientHttpConnectorSettings.defaults() : settings;
-        if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
-            return new NonRedirectingConnector(wanted, () -> wanted, false);
+        ClientHttpConnector configured = builder.build(settings);
+        ClientHttpConnectorSettings effective = settings == null ? ClientHttpConnectorSettings.defaults() : settings;
+        if (effective.redirects() == HttpRedirects.DONT_FOLLOW) {
+            return new NonRedirectingConnector(configured, () -> configured, false);
         }
-        ClientHttpConnectorSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
-        return new NonRedirectingConnector(wanted, () -> builder.build(still), true);
+        ClientHttpConnectorSettings withoutRedirects = effective.withRedirects(HttpRedirects.DONT_FOLLOW);
+        return new NonRedirectingConnector(configured, () -> builder.build(withoutRedirects), true);
     }
 
     @Override

@@ -15,14 +15,14 @@ public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> bu
 
     @Override
     public ClientHttpRequestFactory build(@Nullable ClientHttpRequestFactorySettings settings) {
-        ClientHttpRequestFactory wanted = builder.build(settings);
-        ClientHttpRequestFactorySettings given =
+        ClientHttpRequestFactory configured = builder.build(settings);
+        ClientHttpRequestFactorySettings effective =
                 settings == null ? ClientHttpRequestFactorySettings.defaults() : settings;
-        if (given.redirects() == Redirects.DONT_FOLLOW) {
-            return new NonRedirectingRequestFactory(wanted, () -> wanted, false);
+        if (effective.redirects() == Redirects.DONT_FOLLOW) {
+            return new NonRedirectingRequestFactory(configured, () -> configured, false);
         }
-        ClientHttpRequestFactorySettings still = given.withRedirects(Redirects.DONT_FOLLOW);
-        return new NonRedirectingRequestFactory(wanted, () -> builder.build(still), true);
+        ClientHttpRequestFactorySettings withoutRedirects = effective.withRedirects(Redirects.DONT_FOLLOW);
+        return new NonRedirectingRequestFactory(configured, () -> builder.build(withoutRedirects), true);
     }
 
     @Override

@@ -17,27 +17,27 @@ public sealed interface BranchAction {
     record RollBackPrepared() implements BranchAction {}
 
     /** Write a tombstone, then read the evidence again. */
-    record LeaveTombstone() implements BranchAction {}
+    record WriteTombstone() implements BranchAction {}
 
     /** No action is possible now; the order must be retried. */
-    record AskAgain(String detail) implements BranchAction {}
+    record Retry(String detail) implements BranchAction {}
 
     /** Return this result; the order needs no further action. */
-    record Answer(WireName result, @Nullable String detail) implements BranchAction {
+    record Result(WireName result, @Nullable String detail) implements BranchAction {
 
         /** Creates the result of a prepare order. */
-        static Answer vote(Vote vote, @Nullable String detail) {
-            return new Answer(vote, detail);
+        static Result vote(Vote vote, @Nullable String detail) {
+            return new Result(vote, detail);
         }
 
         /** Creates the result of a commit order. */
-        static Answer commit(CommitResult result, @Nullable String detail) {
-            return new Answer(result, detail);
+        static Result commit(CommitResult result, @Nullable String detail) {
+            return new Result(result, detail);
         }
 
         /** Creates the result of an abort order. */
-        static Answer abort(AbortResult result, @Nullable String detail) {
-            return new Answer(result, detail);
+        static Result abort(AbortResult result, @Nullable String detail) {
+            return new Result(result, detail);
         }
     }
 }

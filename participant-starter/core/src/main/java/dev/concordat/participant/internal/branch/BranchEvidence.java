@@ -10,13 +10,13 @@ public sealed interface BranchEvidence {
      * The branch's prepared transaction exists, but this service is not allowed to finish it.
      *
      * @param owner role that owns the prepared transaction
-     * @param self role of this service
+     * @param currentRole role of this service
      */
-    record Foreign(String owner, String self) implements BranchEvidence {}
+    record Foreign(String owner, String currentRole) implements BranchEvidence {}
 
     /** The branch has no prepared transaction, and its fence row is visible. */
     record Fenced(FenceKind kind) implements BranchEvidence {}
 
     /** The branch has neither a prepared transaction nor a fence row. */
-    record Nothing() implements BranchEvidence {}
+    record Absent() implements BranchEvidence {}
 }

@@ -18,14 +18,14 @@ final class BranchLifecycle {
     private Runnable openListener = () -> {};
     private boolean sealed;
     private final @Nullable BranchId own;
-    private final BranchNames names;
+    private final BranchIdGenerator names;
     private final Map<BranchId, RegisteredBranch> branches;
     private final AbortCauses causes;
     private final Supplier<BranchList> list;
 
     BranchLifecycle(
             @Nullable BranchId own,
-            BranchNames names,
+            BranchIdGenerator names,
             Map<BranchId, RegisteredBranch> branches,
             AbortCauses causes,
             Supplier<BranchList> list) {
@@ -52,9 +52,9 @@ final class BranchLifecycle {
     }
 
     BranchId openLocalIn(String database) {
-        BranchId branch = open(() -> own != null && !branches.containsKey(BranchNames.in(own, database))
-                ? BranchNames.in(own, database)
-                : BranchNames.in(names.next(), database));
+        BranchId branch = open(() -> own != null && !branches.containsKey(BranchIdGenerator.withTag(own, database))
+                ? BranchIdGenerator.withTag(own, database)
+                : BranchIdGenerator.withTag(names.next(), database));
         locals.add(branch);
         return branch;
     }

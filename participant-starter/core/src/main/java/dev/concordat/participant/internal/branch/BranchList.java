@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param self the participant that owns the context
  * @param branches the state of each branch, in order; never modified here
  * @param held the branches that are held open for the context
- * @param leftOutBelow whether a callee reported that prepared branches may exist which it does not name
+ * @param calleeLeftOut whether a callee reported that prepared branches may exist which it does not name
  */
 record BranchList(
-        ParticipantName self, Map<BranchId, RegisteredBranch> branches, HeldBranches held, boolean leftOutBelow) {
+        ParticipantName self, Map<BranchId, RegisteredBranch> branches, HeldBranches held, boolean calleeLeftOut) {
 
     /** Read-only branches in a response are informational, and must not fill its header. */
     private static final int MAX_READ_ONLY_REPORTED = 8;
@@ -44,7 +44,7 @@ record BranchList(
     }
 
     /** Returns the entries that a participant reports to its caller in a successful response. */
-    List<Entry> entries() {
+    List<Entry> successEntries() {
         List<Entry> entries = new ArrayList<>();
         branches.forEach((branch, state) -> {
             if (state instanceof Voted voted) {
@@ -53,46 +53,46 @@ record BranchList(
                 entries.add(new Entry(branch, participantOf(state), Vote.REFUSED));
             }
         });
-        entries.addAll(held.entries());
+        entries.addAll(held.successEntries());
         int readOnly = 0;
-        for (Iterator<Entry> each = entries.iterator(); each.hasNext(); ) {
-            if (each.next().vote() == Vote.READ_ONLY && ++readOnly > MAX_READ_ONLY_REPORTED) {
-                each.remove();
+        for (Iterator<Entry> iterator = entries.iterator(); iterator.hasNext(); ) {
+            if (iterator.next().vote() == Vote.READ_ONLY && ++readOnly > MAX_READ_ONLY_REPORTED) {
+                iterator.remove();
             }
         }
         return entries;
     }
 
-    /** Returns the branches that may still be prepared after an error, except those in {@code gone}. */
-    List<Entry> leftBehind(Collection<BranchId> gone) {
+    /** Returns the branches that may still be prepared after an error, except those in {@code rolledBack}. */
+    List<Entry> failureEntries(Collection<BranchId> rolledBack) {
         List<Entry> entries = new ArrayList<>();
         branches.forEach((branch, state) -> {
-            if (!gone.contains(branch)) {
+            if (!rolledBack.contains(branch)) {
                 state.mayBePreparedAt(self).ifPresent(holder -> entries.add(new Entry(branch, holder, Vote.REFUSED)));
             }
         });
-        entries.addAll(held.leftBehind());
+        entries.addAll(held.failureEntries());
         return entries;
     }
 
     /** Determines how the initiator completes the transaction. A non-null {@code cause} forces an abort. */
-    Conclusion conclusion(@Nullable AbortCause cause) {
+    CompletionIntent completionIntent(@Nullable AbortCause cause) {
         if (cause != null) {
-            return new Conclusion.Abort(cause, toAbort(), mayBePrepared());
+            return new CompletionIntent.Abort(cause, branchesToAbort(), mayBePrepared());
         }
-        List<BranchRequest> carried = new ArrayList<>();
+        List<BranchRequest> requests = new ArrayList<>();
         boolean prepared = false;
         for (Map.Entry<BranchId, RegisteredBranch> branch : branches.entrySet()) {
             if (branch.getValue() instanceof Voted voted) {
                 prepared |= voted.vote() == Vote.PREPARED;
-                carried.add(request(branch.getKey(), voted.participant(), voted.vote()));
+                requests.add(request(branch.getKey(), voted.participant(), voted.vote()));
             }
         }
-        carried.addAll(held.requests());
-        dropReadOnlyIfTooLong(carried);
+        requests.addAll(held.requests());
+        dropReadOnlyIfTooLong(requests);
         return prepared || !held.isEmpty()
-                ? new Conclusion.Commit(carried)
-                : new Conclusion.Nothing(leftOut(), hasUnnamed());
+                ? new CompletionIntent.Commit(requests)
+                : new CompletionIntent.NothingToCommit(leftOut(), hasUnknownBranches());
     }
 
     /** A coordinator counts every listed branch, and a read-only one needs nothing from it. */
@@ -103,44 +103,44 @@ record BranchList(
     }
 
     private List<BranchRequest> leftOut() {
-        List<BranchRequest> named = new ArrayList<>();
+        List<BranchRequest> requests = new ArrayList<>();
         branches.forEach((branch, state) -> {
-            if (state instanceof LeftOut left) {
-                named.add(request(branch, left.participant(), Vote.REFUSED));
+            if (state instanceof LeftOut omitted) {
+                requests.add(request(branch, omitted.participant(), Vote.REFUSED));
             }
         });
-        named.addAll(held.leftOut());
-        return named.subList(0, Math.min(named.size(), Limits.MAX_BRANCHES));
+        requests.addAll(held.leftOut());
+        return requests.subList(0, Math.min(requests.size(), Limits.MAX_BRANCHES));
     }
 
     /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
-    List<BranchRequest> toAbort() {
-        List<BranchRequest> named = new ArrayList<>();
+    List<BranchRequest> branchesToAbort() {
+        List<BranchRequest> requests = new ArrayList<>();
         branches.forEach((branch, state) -> {
             if (state instanceof Voted voted) {
-                named.add(request(branch, voted.participant(), voted.vote()));
+                requests.add(request(branch, voted.participant(), voted.vote()));
             } else if (!(state instanceof LeftOut)) {
-                state.mayBePreparedAt(self).ifPresent(holder -> named.add(request(branch, holder, Vote.REFUSED)));
+                state.mayBePreparedAt(self).ifPresent(holder -> requests.add(request(branch, holder, Vote.REFUSED)));
             }
         });
-        named.addAll(held.requests());
-        named.addAll(leftOut());
-        dropReadOnlyIfTooLong(named);
-        return List.copyOf(named.subList(0, Math.min(named.size(), Limits.MAX_BRANCHES)));
+        requests.addAll(held.requests());
+        requests.addAll(leftOut());
+        dropReadOnlyIfTooLong(requests);
+        return List.copyOf(requests.subList(0, Math.min(requests.size(), Limits.MAX_BRANCHES)));
     }
 
     /** Whether a branch may be prepared that this context cannot name. */
-    boolean hasUnnamed() {
-        return leftOutBelow || branches.values().stream().anyMatch(Lost.class::isInstance);
+    boolean hasUnknownBranches() {
+        return calleeLeftOut || branches.values().stream().anyMatch(Lost.class::isInstance);
     }
 
     /** Whether a branch may be prepared that a successful response does not list. */
     boolean hasUnlisted() {
-        return hasUnnamed() || !leftOut().isEmpty();
+        return hasUnknownBranches() || !leftOut().isEmpty();
     }
 
     private boolean mayBePrepared() {
-        return leftOutBelow
+        return calleeLeftOut
                 || !held.isEmpty()
                 || !held.leftOut().isEmpty()
                 || branches.values().stream()

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.branch;
 
-import dev.concordat.participant.internal.branch.RegisteredBranch.Answered;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Responded;
 import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BranchRegistry {
 
-    private final @Nullable BranchId own;
-    private final BranchNames names;
+    private final @Nullable BranchId ownBranch;
+    private final BranchIdGenerator ids;
     private final ParticipantName self;
     private final boolean toleratesLostCalls;
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
@@ -37,17 +37,17 @@ public final class BranchRegistry {
     private final BranchLifecycle lifecycle;
     private final LocalResults localResults;
 
-    private int standing;
+    private int workCount;
     private boolean decisionRequired;
     private volatile boolean locked;
 
-    private BranchRegistry(@Nullable BranchId own, ParticipantName self, boolean toleratesLostCalls) {
-        this.own = own;
-        this.names = new BranchNames(own);
+    private BranchRegistry(@Nullable BranchId ownBranch, ParticipantName self, boolean toleratesLostCalls) {
+        this.ownBranch = ownBranch;
+        this.ids = new BranchIdGenerator(ownBranch);
         this.self = self;
         this.missingWork = new MissingWork(self, branches);
         this.toleratesLostCalls = toleratesLostCalls;
-        this.lifecycle = new BranchLifecycle(own, names, branches, causes, this::list);
+        this.lifecycle = new BranchLifecycle(ownBranch, ids, branches, causes, this::list);
         this.localResults = new LocalResults(self, branches, lifecycle, held, missingWork, causes);
     }
 
@@ -56,39 +56,39 @@ public final class BranchRegistry {
         return new BranchRegistry(null, self, toleratesLostCalls);
     }
 
-    /** Creates the registry of an incoming call that runs in branch {@code own}. */
-    public static BranchRegistry ofCall(BranchId own, ParticipantName self) {
-        return new BranchRegistry(own, self, false);
+    /** Creates the registry of an incoming call that runs in branch {@code ownBranch}. */
+    public static BranchRegistry ofCall(BranchId ownBranch, ParticipantName self) {
+        return new BranchRegistry(ownBranch, self, false);
     }
 
     /** Returns the branch that this context runs in; empty for an initiator. */
-    public Optional<BranchId> own() {
-        return Optional.ofNullable(own);
+    public Optional<BranchId> ownBranch() {
+        return Optional.ofNullable(ownBranch);
     }
 
     /**
      * Estimates from the branch ids how many branches the transaction already has, including those that left no work.
      */
-    public synchronized int before() {
-        return branches.size() + names.before();
+    public synchronized int priorBranchCount() {
+        return branches.size() + ids.priorBranchCount();
     }
 
     /** Sets an action that runs on the opening thread whenever a branch or a call is opened. */
-    public synchronized void whenOpening(Runnable action) {
+    public synchronized void setOpenListener(Runnable action) {
         lifecycle.onOpen(action);
     }
 
     /** Counts the work so far that a commit would keep or that was refused. The count never decreases. */
-    public synchronized int standing() {
-        return standing;
+    public synchronized int workCount() {
+        return workCount;
     }
 
     /**
      * Records that a local transaction's statement was refused enlistment. If that transaction is rolled back, its work
      * counts as missing, as if it had been enlisted.
      */
-    public synchronized void refused() {
-        standing++;
+    public synchronized void recordRefusal() {
+        workCount++;
     }
 
     /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
@@ -109,8 +109,8 @@ public final class BranchRegistry {
      * Returns the untagged id that the caller assigned to this branch. The caller could not know the database, so it
      * may have aborted the branch under that id before the branch existed. Empty if this context generated the id.
      */
-    public Optional<BranchId> givenOut(BranchId branch, String database) {
-        return own().filter(name -> branch.value().equals(name.value() + "." + database));
+    public Optional<BranchId> callerAssignedId(BranchId branch, String database) {
+        return ownBranch().filter(name -> branch.value().equals(name.value() + "." + database));
     }
 
     /** Assigns a branch id to a call to another participant. */
@@ -119,8 +119,8 @@ public final class BranchRegistry {
     }
 
     /** Records the vote of a local transaction about which nothing else is known. */
-    public synchronized void voted(BranchId branch, Vote vote) {
-        voted(branch, vote, LocalWork.UNKNOWN, "it could not be prepared");
+    public synchronized void recordVote(BranchId branch, Vote vote) {
+        recordVote(branch, vote, LocalWork.UNKNOWN, "it could not be prepared");
     }
 
     /**
@@ -128,10 +128,10 @@ public final class BranchRegistry {
      *
      * @param cause the reason for the refusal; ignored for other votes
      */
-    public synchronized void voted(BranchId branch, Vote vote, LocalWork work, String cause) {
+    public synchronized void recordVote(BranchId branch, Vote vote, LocalWork work, String cause) {
         localResults.recordVote(branch, vote, work, cause);
         if (vote == Vote.PREPARED) {
-            standing++;
+            workCount++;
         }
     }
 
@@ -139,20 +139,20 @@ public final class BranchRegistry {
      * Records that a local transaction was abandoned after only reading. It does not count as missing work, and it may
      * outlive the global transaction.
      */
-    public synchronized void leftAfterReading(BranchId branch) {
+    public synchronized void recordReadOnlyClose(BranchId branch) {
         if (!isSealed()) {
-            voted(branch, Vote.READ_ONLY);
+            recordVote(branch, Vote.READ_ONLY);
         }
     }
 
     /**
      * Records that a local transaction ended and that its work is now part of a branch that this instance holds open.
      *
-     * @param holding id of the held branch: {@code branch} itself, or the id from an earlier call
+     * @param heldBranch id of the held branch: {@code branch} itself, or the id from an earlier call
      */
-    public synchronized void joined(BranchId branch, BranchId holding, String instance, LocalWork work) {
-        localResults.recordJoin(branch, holding, instance, work);
-        standing++;
+    public synchronized void recordJoin(BranchId branch, BranchId heldBranch, String instance, LocalWork work) {
+        localResults.recordJoin(branch, heldBranch, instance, work);
+        workCount++;
     }
 
     /**
@@ -160,41 +160,41 @@ public final class BranchRegistry {
      *
      * @param cause the reason for the refusal; ignored for other votes
      */
-    public synchronized void heldVoted(BranchId branch, Vote vote, @Nullable String cause) {
+    public synchronized void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause) {
         localResults.recordHeldVote(branch, vote, cause);
     }
 
     /** Records the rollback of a local transaction about which nothing else is known. */
-    public synchronized void rolledBack(BranchId branch) {
-        rolledBack(branch, LocalWork.UNKNOWN);
+    public synchronized void recordRollback(BranchId branch) {
+        recordRollback(branch, LocalWork.UNKNOWN);
     }
 
     /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
-    public synchronized void rolledBack(BranchId branch, LocalWork work) {
+    public synchronized void recordRollback(BranchId branch, LocalWork work) {
         localResults.recordRollback(branch, work);
     }
 
-    /** Like {@link #rolledBack(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
-    public synchronized void rolledBack(LocalWork work) {
+    /** Like {@link #recordRollback(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
+    public synchronized void recordRollback(LocalWork work) {
         if (!isSealed()) {
             missingWork.add(work);
         }
     }
 
     /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
-    public synchronized void abandoned(BranchId branch, LocalWork work) {
+    public synchronized void recordAbandoned(BranchId branch, LocalWork work) {
         localResults.recordFailure(branch, work);
     }
 
     /** Whether there is rolled-back work that a later retry may still replace. */
-    public synchronized boolean misses() {
+    public synchronized boolean hasMissingWork() {
         return !missingWork.isEmpty();
     }
 
     /** Records the commit of a local transaction that may not have become a branch. */
-    public synchronized void succeeded(LocalWork work) {
+    public synchronized void recordLocalCommit(LocalWork work) {
         if (!isSealed()) {
-            missingWork.replaceBy(work);
+            missingWork.clearRetriedBy(work);
         }
     }
 
@@ -203,11 +203,11 @@ public final class BranchRegistry {
      *
      * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
-    public synchronized void answered(BranchId call, BranchesHeader header) {
-        CallResponses.checkBelow(call, header);
-        lifecycle.close(call, new Answered());
-        noteLocks(header);
-        standing += responses.succeeded(header);
+    public synchronized void recordResponse(BranchId call, BranchesHeader header) {
+        CallResponses.requireNestedIn(call, header);
+        lifecycle.close(call, new Responded());
+        recordLocks(header);
+        workCount += responses.recordSuccess(header);
     }
 
     /**
@@ -216,14 +216,14 @@ public final class BranchRegistry {
      *
      * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
-    public synchronized void failed(BranchId call, BranchesHeader header) {
-        CallResponses.checkBelow(call, header);
-        lifecycle.close(call, new Answered());
-        noteLocks(header);
-        responses.failed(header);
+    public synchronized void recordErrorResponse(BranchId call, BranchesHeader header) {
+        CallResponses.requireNestedIn(call, header);
+        lifecycle.close(call, new Responded());
+        recordLocks(header);
+        responses.recordFailure(header);
     }
 
-    private void noteLocks(BranchesHeader header) {
+    private void recordLocks(BranchesHeader header) {
         for (BranchesHeader.Entry entry : header.branches()) {
             if (entry.isLocked()) {
                 markLocked();
@@ -232,7 +232,7 @@ public final class BranchRegistry {
     }
 
     /** Records that a call ended without a usable response. */
-    public synchronized void lost(BranchId call, @Nullable ParticipantName participant, String detail) {
+    public synchronized void recordLostCall(BranchId call, @Nullable ParticipantName participant, String detail) {
         if (isSealed()) {
             return;
         }
@@ -269,18 +269,18 @@ public final class BranchRegistry {
      * Marks the whole global transaction rollback-only. Unlike after {@link #setRollbackOnly(String, String)}, a caller
      * cannot treat this call as failed and commit without it. The first cause is kept.
      */
-    public synchronized void setFatal(AbortCause cause) {
+    public synchronized void setGlobalRollbackOnly(AbortCause cause) {
         causes.addFatal(cause);
     }
 
-    /** Returns the cause that the response must pass to the caller, if {@link #setFatal} was called. */
-    public synchronized Optional<AbortCause> fatalCause() {
+    /** Returns the cause that the response must pass to the caller, if {@link #setGlobalRollbackOnly} was called. */
+    public synchronized Optional<AbortCause> globalAbortCause() {
         return causes.fatal();
     }
 
     /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
-    public synchronized void note(String problem) {
-        missingWork.note(problem);
+    public synchronized void recordProblem(String problem) {
+        missingWork.recordProblem(problem);
     }
 
     /** Returns the reason why the transaction is rollback-only, if it is. */
@@ -325,15 +325,15 @@ public final class BranchRegistry {
     public synchronized BranchesHeader report() {
         seal();
         String refusal = causes.first()
-                .map(cause -> own != null && branches.get(own) instanceof Missing missing
+                .map(cause -> ownBranch != null && branches.get(ownBranch) instanceof Missing missing
                         ? missingWork.describe(missing)
                         : cause.detail())
                 .orElse(null);
-        return new BranchReport(own, list(), locked).ofSuccess(refusal, leavesOut());
+        return new BranchReport(ownBranch, list(), locked).ofSuccess(refusal, hasLeftOutBranches());
     }
 
     /** Returns this context's local branches that are prepared. */
-    public synchronized List<BranchId> prepared() {
+    public synchronized List<BranchId> preparedBranches() {
         return lifecycle.prepared();
     }
 
@@ -342,26 +342,26 @@ public final class BranchRegistry {
      * has no vote that could be committed. Branches that may still be prepared are listed as refused, so that an abort
      * reaches them.
      *
-     * @param gone the context's local branches that are definitely rolled back
+     * @param rolledBack the context's local branches that are definitely rolled back
      */
-    public synchronized BranchesHeader reportFailure(Collection<BranchId> gone) {
+    public synchronized BranchesHeader reportFailure(Collection<BranchId> rolledBack) {
         seal();
-        return new BranchReport(own, list(), locked).ofFailure(gone);
+        return new BranchReport(ownBranch, list(), locked).ofFailure(rolledBack);
     }
 
     /** Seals the registry and determines how the initiator completes the transaction. */
-    public synchronized Conclusion conclusion() {
+    public synchronized CompletionIntent completionIntent() {
         seal();
-        return list().conclusion(causes.first().orElse(null));
+        return list().completionIntent(causes.first().orElse(null));
     }
 
     /** Whether a branch may be prepared that a commit does not include, here or in a nested call. */
-    public synchronized boolean leavesOut() {
-        return responses.hasLeftOut() || !leftOut().isEmpty();
+    public synchronized boolean hasLeftOutBranches() {
+        return responses.hasLeftOut() || !leftOutIds().isEmpty();
     }
 
     /** Returns the ids of the lost calls and of the known branches that a commit does not include. */
-    public synchronized List<String> leftOut() {
+    public synchronized List<String> leftOutIds() {
         List<String> ids = new ArrayList<>();
         branches.forEach((branch, state) -> {
             if (state instanceof Lost || state instanceof LeftOut) {
@@ -373,8 +373,8 @@ public final class BranchRegistry {
     }
 
     /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
-    public synchronized List<BranchRequest> toAbort() {
-        return list().toAbort();
+    public synchronized List<BranchRequest> branchesToAbort() {
+        return list().branchesToAbort();
     }
 
     private BranchList list() {

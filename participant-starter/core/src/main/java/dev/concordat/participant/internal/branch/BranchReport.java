@@ -12,33 +12,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the branch list header with which a participant responds to its caller.
  *
- * @param own the branch that the call runs in; null for an initiator
+ * @param ownBranch the branch that the call runs in; null for an initiator
  * @param locked whether the call has acquired a transaction lock
  */
-record BranchReport(@Nullable BranchId own, BranchList list, boolean locked) {
+record BranchReport(@Nullable BranchId ownBranch, BranchList list, boolean locked) {
 
     private static final String LEFT_OUT_SUFFIX = ".x";
     private static final String LOCKED_SUFFIX = ".l";
 
     /** Returns the header of a successful response; {@code refusal} is the reason why the call cannot commit, if any. */
-    BranchesHeader ofSuccess(@Nullable String refusal, boolean leavesOut) {
-        List<Entry> entries = list.entries();
-        if (refusal != null && own != null) {
-            entries.removeIf(entry -> entry.branch().equals(own));
+    BranchesHeader ofSuccess(@Nullable String refusal, boolean hasLeftOut) {
+        List<Entry> entries = list.successEntries();
+        if (refusal != null && ownBranch != null) {
+            entries.removeIf(entry -> entry.branch().equals(ownBranch));
             // Only this entry carries the cause, because the header size is limited.
-            entries.add(0, Entry.refused(own, list.self(), refusal));
-        } else if (leavesOut
+            entries.add(0, Entry.refused(ownBranch, list.self(), refusal));
+        } else if (hasLeftOut
                 || (list.hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY))) {
-            noteLeftOut(entries);
+            addLeftOutMarker(entries);
         }
         return header(entries);
     }
 
-    /** Returns the header of an error response, without the branches in {@code gone}. */
-    BranchesHeader ofFailure(Collection<BranchId> gone) {
-        List<Entry> entries = list.leftBehind(gone);
-        if (entries.isEmpty() && list.hasUnnamed()) {
-            noteLeftOut(entries);
+    /** Returns the header of an error response, without the branches in {@code rolledBack}. */
+    BranchesHeader ofFailure(Collection<BranchId> rolledBack) {
+        List<Entry> entries = list.failureEntries(rolledBack);
+        if (entries.isEmpty() && list.hasUnknownBranches()) {
+            addLeftOutMarker(entries);
         }
         return header(entries);
     }
@@ -53,13 +53,13 @@ record BranchReport(@Nullable BranchId own, BranchList list, boolean locked) {
     /** Without the notice, an initiator that knows no branch would request no decision, and the locks would wait for the timeout.
      * One that commits would not log its branch list for a restore.
      */
-    private void noteLeftOut(List<Entry> entries) {
+    private void addLeftOutMarker(List<Entry> entries) {
         unusedId(LEFT_OUT_SUFFIX).ifPresent(id -> entries.add(Entry.leftOut(id, list.self())));
     }
 
     /** A callee names its branches with numbers and with tags, which are longer than the suffix. */
     private Optional<BranchId> unusedId(String suffix) {
-        return Optional.ofNullable(own)
+        return Optional.ofNullable(ownBranch)
                 .map(id -> id.value() + suffix)
                 .filter(id -> id.length() <= BranchId.MAX_LENGTH)
                 .map(BranchId::new);

@@ -14,7 +14,7 @@ final class CallResponses {
     private final Map<BranchId, RegisteredBranch> branches;
     private final HeldBranches held;
     private final AbortCauses causes;
-    private boolean leftOutBelow;
+    private boolean calleeLeftOut;
 
     /** Takes the registry's own parts, which it updates. */
     CallResponses(Map<BranchId, RegisteredBranch> branches, HeldBranches held, AbortCauses causes) {
@@ -24,11 +24,11 @@ final class CallResponses {
     }
 
     /** Records the entries of a successful response, and returns how many of them did more than read. */
-    int succeeded(BranchesHeader header) {
+    int recordSuccess(BranchesHeader header) {
         int writers = 0;
         for (Entry entry : header.branches()) {
             if (entry.isLeftOut()) {
-                leftOutBelow = true;
+                calleeLeftOut = true;
                 continue;
             }
             if (entry.isLocked()) {
@@ -37,7 +37,7 @@ final class CallResponses {
             Vote vote = entry.vote();
             writers += vote == Vote.READ_ONLY ? 0 : 1;
             if (vote == null) {
-                held.heard(entry).ifPresent(causes::add);
+                held.recordSuccess(entry).ifPresent(causes::add);
                 continue;
             }
             branches.put(entry.branch(), new Voted(entry.participant(), vote));
@@ -52,11 +52,11 @@ final class CallResponses {
     }
 
     /** Records the entries of an error response, which a commit leaves out. */
-    void failed(BranchesHeader header) {
+    void recordFailure(BranchesHeader header) {
         for (Entry entry : header.branches()) {
-            leftOutBelow |= entry.isLeftOut();
+            calleeLeftOut |= entry.isLeftOut();
             if (entry.vote() == null) {
-                held.failed(entry).ifPresent(causes::add);
+                held.recordFailure(entry).ifPresent(causes::add);
             } else if (entry.vote() != Vote.READ_ONLY) {
                 branches.put(entry.branch(), new LeftOut(entry.participant()));
             }
@@ -65,15 +65,15 @@ final class CallResponses {
 
     /** Whether a callee reported that prepared branches may exist which it does not name. */
     boolean hasLeftOut() {
-        return leftOutBelow;
+        return calleeLeftOut;
     }
 
-    static void checkBelow(BranchId call, BranchesHeader header) {
+    static void requireNestedIn(BranchId call, BranchesHeader header) {
         for (Entry entry : header.branches()) {
             String name = entry.branch().value();
             // A held branch keeps the id of the call that began it, which may be an earlier call.
-            boolean isBelow = name.equals(call.value()) || name.startsWith(call.value() + ".");
-            if (entry.vote() != null && !isBelow) {
+            boolean nested = name.equals(call.value()) || name.startsWith(call.value() + ".");
+            if (entry.vote() != null && !nested) {
                 throw new IllegalArgumentException("branch " + name + " is not part of the call " + call);
             }
         }

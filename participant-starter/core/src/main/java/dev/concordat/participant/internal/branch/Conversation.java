@@ -17,143 +17,143 @@ import org.jspecify.annotations.Nullable;
 public final class Conversation {
 
     /** The result of a call's attempt to enter the conversation. */
-    public sealed interface Admission {
+    public sealed interface EntryResult {
 
         /** The call is active until {@link #leave}. */
-        record Entered() implements Admission {}
+        record Entered() implements EntryResult {}
 
         /** Another call is active; try again after it has left. */
-        record Wait() implements Admission {}
+        record Wait() implements EntryResult {}
 
         /** The call can never enter. */
-        record Refused(String reason) implements Admission {}
+        record Refused(String reason) implements EntryResult {}
     }
 
     /** The action to take when the vote is requested. */
-    public sealed interface Asked {
+    public sealed interface VoteAction {
 
-        /** Prepare the transaction, then call {@link #voted}. */
-        record Prepare() implements Asked {}
+        /** Prepare the transaction, then call {@link #recordVote}. */
+        record Prepare() implements VoteAction {}
 
-        /** Roll back the remaining work, then call {@link #voted} with a refusal. */
-        record RollBack(String reason) implements Asked {}
+        /** Roll back the remaining work, then call {@link #recordVote} with a refusal. */
+        record RollBack(String reason) implements VoteAction {}
 
         /** The transaction has already voted. */
-        record Voted(Vote vote) implements Asked {}
+        record Voted(Vote vote) implements VoteAction {}
     }
 
     /**
      * A call that works in the conversation.
      *
-     * @param call the branch id that the caller assigned to the call; null for the initiator itself
+     * @param branchId the branch id that the caller assigned to the call; null for the initiator itself
      */
-    public record Worker(@Nullable BranchId call) {
+    public record Call(@Nullable BranchId branchId) {
 
         /** Whether {@code inner} is a direct or indirect nested call of this one. */
-        boolean contains(Worker inner) {
-            if (call == null) {
-                return inner.call != null;
+        boolean contains(Call inner) {
+            if (branchId == null) {
+                return inner.branchId != null;
             }
-            return inner.call != null && inner.call.value().startsWith(call.value() + ".");
+            return inner.branchId != null && inner.branchId.value().startsWith(branchId.value() + ".");
         }
     }
 
-    private final Deque<Worker> inside = new ArrayDeque<>();
-    private final Set<Worker> kept = new LinkedHashSet<>();
-    private @Nullable String rollbackOnly;
-    private @Nullable String over;
+    private final Deque<Call> activeCalls = new ArrayDeque<>();
+    private final Set<Call> completedCalls = new LinkedHashSet<>();
+    private @Nullable String rollbackReason;
+    private @Nullable String endReason;
     private @Nullable Vote vote;
 
     /** Tries to admit a call to the conversation. */
-    public Admission enter(Worker worker) {
-        if (over != null) {
-            return new Admission.Refused(over);
+    public EntryResult enter(Call call) {
+        if (endReason != null) {
+            return new EntryResult.Refused(endReason);
         }
-        if (rollbackOnly != null) {
-            return new Admission.Refused(rollbackOnly);
+        if (rollbackReason != null) {
+            return new EntryResult.Refused(rollbackReason);
         }
-        if (!inside.isEmpty() && !inside.getLast().contains(worker)) {
-            return new Admission.Wait();
+        if (!activeCalls.isEmpty() && !activeCalls.getLast().contains(call)) {
+            return new EntryResult.Wait();
         }
-        if (worker.call() != null && kept.contains(worker)) {
+        if (call.branchId() != null && completedCalls.contains(call)) {
             // It is unknown here which of the two executions' responses the caller receives.
-            rollbackOnly = "call " + worker.call() + " was delivered twice";
-            return new Admission.Refused(rollbackOnly);
+            rollbackReason = "call " + call.branchId() + " was delivered twice";
+            return new EntryResult.Refused(rollbackReason);
         }
-        inside.addLast(worker);
-        return new Admission.Entered();
+        activeCalls.addLast(call);
+        return new EntryResult.Entered();
     }
 
     /**
      * Records that a call has ended.
      *
-     * @param keeps whether the call's work is kept; false if it has been undone
+     * @param keepWork whether the call's work is kept; false if it has been undone
      * @throws IllegalStateException if the call has not entered
      */
-    public void leave(Worker worker, boolean keeps) {
-        if (!inside.contains(worker)) {
-            throw new IllegalStateException(worker + " is not active in this branch");
+    public void leave(Call call, boolean keepWork) {
+        if (!activeCalls.contains(call)) {
+            throw new IllegalStateException(call + " is not active in this branch");
         }
-        while (!inside.removeLast().equals(worker)) {
+        while (!activeCalls.removeLast().equals(call)) {
             setRollbackOnly("a nested call was still running when the enclosing call ended");
         }
-        if (keeps) {
-            kept.add(worker);
+        if (keepWork) {
+            completedCalls.add(call);
         }
     }
 
     /** Whether this call is active in the conversation. */
-    public boolean isInside(Worker worker) {
-        return inside.contains(worker);
+    public boolean isActive(Call call) {
+        return activeCalls.contains(call);
     }
 
     /** Whether this call is active and has no active nested call. */
-    public boolean isInnermost(Worker worker) {
-        return worker.equals(inside.peekLast());
+    public boolean isInnermost(Call call) {
+        return call.equals(activeCalls.peekLast());
     }
 
     /** Marks the transaction rollback-only. The first reason is kept. */
     public void setRollbackOnly(String reason) {
-        if (rollbackOnly == null) {
-            rollbackOnly = reason;
+        if (rollbackReason == null) {
+            rollbackReason = reason;
         }
     }
 
     /** Handles a request for the vote. No call can enter afterwards. */
-    public Asked ask() {
+    public VoteAction requestVote() {
         if (vote != null) {
-            return new Asked.Voted(vote);
+            return new VoteAction.Voted(vote);
         }
-        String ended = over;
-        over = "its vote has already been requested, and this work came too late";
-        if (ended != null) {
-            return new Asked.RollBack(ended);
+        String previousReason = endReason;
+        endReason = "its vote has already been requested, and this work came too late";
+        if (previousReason != null) {
+            return new VoteAction.RollBack(previousReason);
         }
-        if (rollbackOnly != null) {
-            return new Asked.RollBack(rollbackOnly);
+        if (rollbackReason != null) {
+            return new VoteAction.RollBack(rollbackReason);
         }
-        return inside.isEmpty() ? new Asked.Prepare() : new Asked.RollBack("a call was still running in it");
+        return activeCalls.isEmpty() ? new VoteAction.Prepare() : new VoteAction.RollBack("a call was still running in it");
     }
 
     /** Records the vote, which is also returned for every repeated request. */
-    public void voted(Vote given) {
-        if (vote != null && vote != given) {
+    public void recordVote(Vote newVote) {
+        if (vote != null && vote != newVote) {
             throw new IllegalStateException("it has voted " + vote + " before");
         }
-        vote = given;
+        vote = newVote;
     }
 
     /** Ends the conversation without a vote. Returns true if it was still open; the caller must then roll it back. */
     public boolean end(String reason) {
-        if (over != null) {
+        if (endReason != null) {
             return false;
         }
-        over = reason;
+        endReason = reason;
         return true;
     }
 
     /** Returns the reason why no more calls can enter; null while the conversation is open. */
-    public @Nullable String over() {
-        return over;
+    public @Nullable String endReason() {
+        return endReason;
     }
 }

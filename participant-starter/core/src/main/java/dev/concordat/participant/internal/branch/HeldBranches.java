@@ -32,43 +32,43 @@ final class HeldBranches {
 
     private final Map<BranchId, Holder> held = new LinkedHashMap<>();
     private final Map<BranchId, Holder> leftOut = new LinkedHashMap<>();
-    private final Set<BranchId> here = new LinkedHashSet<>();
+    private final Set<BranchId> heldLocally = new LinkedHashSet<>();
 
     /** Records that work of this context is in a branch that this instance holds. */
-    Optional<AbortCause> joined(BranchId branch, ParticipantName self, String instance) {
+    Optional<AbortCause> recordJoin(BranchId branch, ParticipantName self, String instance) {
         // If an earlier call reported the branch, that call's work precedes the work that can be undone here.
         if (!held.containsKey(branch)) {
-            here.add(branch);
+            heldLocally.add(branch);
         }
-        return heard(Entry.held(branch, self, instance));
+        return recordSuccess(Entry.held(branch, self, instance));
     }
 
     /** Records a held branch that a successful call reported. */
-    Optional<AbortCause> heard(Entry entry) {
-        Holder now = holder(entry);
-        Holder before = held.putIfAbsent(entry.branch(), now);
+    Optional<AbortCause> recordSuccess(Entry entry) {
+        Holder reported = holder(entry);
+        Holder previous = held.putIfAbsent(entry.branch(), reported);
         if (leftOut.containsKey(entry.branch())) {
-            return Optional.of(failedWorkInside(entry));
+            return Optional.of(failedWorkCause(entry));
         }
-        return before == null || before.equals(now)
+        return previous == null || previous.equals(reported)
                 ? Optional.empty()
                 : Optional.of(new AbortCause(
                         "held-twice",
-                        "branch " + entry.branch() + " is held open by two instances: " + before.entry(entry.branch())
+                        "branch " + entry.branch() + " is held open by two instances: " + previous.entry(entry.branch())
                                 + " and " + entry));
     }
 
     /** Records a held branch that a failed call reported. A branch that began with that call is left out. */
-    Optional<AbortCause> failed(Entry entry) {
+    Optional<AbortCause> recordFailure(Entry entry) {
         leftOut.put(entry.branch(), holder(entry));
-        return held.containsKey(entry.branch()) ? Optional.of(failedWorkInside(entry)) : Optional.empty();
+        return held.containsKey(entry.branch()) ? Optional.of(failedWorkCause(entry)) : Optional.empty();
     }
 
     private static Holder holder(Entry entry) {
         return new Holder(entry.participant(), String.valueOf(entry.instance()));
     }
 
-    private static AbortCause failedWorkInside(Entry entry) {
+    private static AbortCause failedWorkCause(Entry entry) {
         return new AbortCause(
                 "held-with-failed-work",
                 "branch " + entry.branch() + " of " + entry.participant()
@@ -76,7 +76,7 @@ final class HeldBranches {
     }
 
     /** Records that the branch has voted and is no longer held open. */
-    void voted(BranchId branch) {
+    void recordVote(BranchId branch) {
         held.remove(branch);
     }
 
@@ -89,17 +89,17 @@ final class HeldBranches {
     }
 
     /** Returns the entries for a successful response. */
-    List<Entry> entries() {
+    List<Entry> successEntries() {
         List<Entry> entries = new ArrayList<>();
         held.forEach((branch, holder) -> entries.add(holder.entry(branch)));
         return entries;
     }
 
     /** Returns the entries for an error response: this context's own work is undone, but that of its calls is not. */
-    List<Entry> leftBehind() {
+    List<Entry> failureEntries() {
         Map<BranchId, Holder> all = new LinkedHashMap<>(held);
         all.putAll(leftOut);
-        all.keySet().removeAll(here);
+        all.keySet().removeAll(heldLocally);
         List<Entry> entries = new ArrayList<>();
         all.forEach((branch, holder) -> entries.add(holder.entry(branch)));
         return entries;

@@ -41,18 +41,18 @@ final class LocalResults {
             lifecycle.close(branch, new Missing(work, "vote-refused", cause, true));
         } else {
             lifecycle.close(branch, new Voted(self, vote));
-            missingWork.replaceBy(work);
+            missingWork.clearRetriedBy(work);
         }
     }
 
     void recordJoin(BranchId branch, BranchId heldBranch, String instance, LocalWork work) {
         lifecycle.close(branch, new Joined());
-        missingWork.replaceBy(work);
-        held.joined(heldBranch, self, instance).ifPresent(causes::add);
+        missingWork.clearRetriedBy(work);
+        held.recordJoin(heldBranch, self, instance).ifPresent(causes::add);
     }
 
     void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause) {
-        held.voted(branch);
+        held.recordVote(branch);
         branches.put(branch, new Voted(self, vote));
         if (vote == Vote.REFUSED) {
             causes.add("vote-refused", "branch " + branch + " of " + self + " refused: " + cause);
@@ -61,7 +61,7 @@ final class LocalResults {
 
     void recordRollback(BranchId branch, LocalWork work) {
         if (!lifecycle.isSealed()) {
-            lifecycle.close(branch, work.mayBeMissed() ? new RolledBack() : Missing.rolledBack(work));
+            lifecycle.close(branch, work.rollbackTolerated() ? new RolledBack() : Missing.rolledBack(work));
         }
     }
 
@@ -69,7 +69,7 @@ final class LocalResults {
         if (!lifecycle.isSealed()) {
             lifecycle.close(
                     branch,
-                    work.mayBeMissed()
+                    work.rollbackTolerated()
                             ? new LeftOut(self)
                             : new Missing(work, "rolled-back", work.describe() + " failed", true));
         }

@@ -5,15 +5,15 @@ package dev.concordat.participant.internal.branch;
  *
  * @param definition identifies the code that ran: the transactional method, or the call site that began the
  *     transaction. Later successful work with the same definition counts as a retry and replaces rolled-back work
- * @param mayBeMissed whether the application has declared that the global transaction can commit without this work
+ * @param rollbackTolerated whether the application has declared that the global transaction can commit without this work
  */
-public record LocalWork(String definition, boolean mayBeMissed) {
+public record LocalWork(String definition, boolean rollbackTolerated) {
 
     /** Unidentified work, which no retry can replace. */
     public static final LocalWork UNKNOWN = new LocalWork("", false);
 
     /** Whether {@code later} is another attempt at the same work. */
-    boolean isRepeatedBy(LocalWork later) {
+    boolean isRetriedBy(LocalWork later) {
         return !definition.isEmpty() && definition.equals(later.definition);
     }
 

@@ -18,9 +18,9 @@ final class MissingWork {
     private final Map<BranchId, RegisteredBranch> branches;
 
     /** Rolled-back work, whether or not it became a branch. */
-    private final Set<LocalWork> missed = new LinkedHashSet<>();
+    private final Set<LocalWork> rolledBackWork = new LinkedHashSet<>();
 
-    private @Nullable String note;
+    private @Nullable String lastProblem;
 
     /** {@code branches} is the registry's map, in which a retry changes the state of the failed attempt. */
     MissingWork(ParticipantName self, Map<BranchId, RegisteredBranch> branches) {
@@ -29,32 +29,32 @@ final class MissingWork {
     }
 
     void add(LocalWork work) {
-        if (!work.mayBeMissed()) {
-            missed.add(work);
+        if (!work.rollbackTolerated()) {
+            rolledBackWork.add(work);
         }
     }
 
     boolean isEmpty() {
-        return missed.isEmpty();
+        return rolledBackWork.isEmpty();
     }
 
     /** Forgets the earlier attempts at work that has now succeeded. One that may be prepared must still be aborted. */
-    void replaceBy(LocalWork work) {
-        missed.removeIf(earlier -> earlier.isRepeatedBy(work));
+    void clearRetriedBy(LocalWork work) {
+        rolledBackWork.removeIf(earlier -> earlier.isRetriedBy(work));
         branches.replaceAll((name, state) -> {
-            if (state instanceof Missing missing && missing.work().isRepeatedBy(work)) {
+            if (state instanceof Missing missing && missing.work().isRetriedBy(work)) {
                 return missing.mayBePrepared() ? new LeftOut(self) : new RolledBack();
             }
             return state;
         });
     }
 
-    void note(String problem) {
-        note = problem;
+    void recordProblem(String problem) {
+        lastProblem = problem;
     }
 
     String describe(Missing missing) {
-        return missing.describe(note);
+        return missing.describe(lastProblem);
     }
 
     /** Adds a cause for each branch that has not ended and for each piece of missing work. */
@@ -66,7 +66,7 @@ final class MissingWork {
                 causes.add(missing.reason(), "branch " + branch + " of " + self + ": " + describe(missing));
             }
         });
-        missed.stream()
+        rolledBackWork.stream()
                 .map(Missing::rolledBack)
                 .forEach(missing -> causes.add(missing.reason(), self + ": " + describe(missing)));
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.branch;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Foreign;
-import dev.concordat.participant.internal.branch.BranchEvidence.Nothing;
+import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -19,104 +19,104 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrderRouting {
 
-    private static final String TWICE = "this branch exists in two databases: the call was executed twice, and it is"
+    private static final String DUPLICATE_BRANCH = "this branch exists in two databases: the call was executed twice, and it is"
             + " unknown which execution the initiator saw; an operator must check both";
 
     private OrderRouting() {}
 
     /** The routing decision. */
-    public sealed interface Course {
+    public sealed interface Route {
 
         /** The database at this position has the branch; send the order only there. */
-        record To(int position) implements Course {}
+        record ToOne(int position) implements Route {}
 
         /** No database has the branch, but late work could arrive in any of them; send the order to all. */
-        record ToEach() implements Course {}
+        record ToAll() implements Route {}
 
         /** Return this result without sending the order to any database. */
-        record Answered(BranchAction.Answer answer) implements Course {}
+        record Resolved(BranchAction.Result result) implements Route {}
 
         /** No conclusion is possible now; the order must be retried. */
-        record NotNow(String reason) implements Course {}
+        record Retry(String reason) implements Route {}
     }
 
     /**
      * Routes a commit or prepare order by the evidence. An abort needs no evidence and goes to all databases.
      *
-     * @param found each database's evidence about the branch; empty for an unreachable database
+     * @param evidence each database's evidence about the branch; empty for an unreachable database
      */
-    public static Course course(Order order, List<Optional<BranchEvidence>> found) {
+    public static Route route(Order order, List<Optional<BranchEvidence>> evidence) {
         if (order == Order.ABORT) {
-            return new Course.ToEach();
+            return new Route.ToAll();
         }
         List<Integer> holders = new ArrayList<>();
-        for (int position = 0; position < found.size(); position++) {
-            if (found.get(position).filter(OrderRouting::isHere).isPresent()) {
+        for (int position = 0; position < evidence.size(); position++) {
+            if (evidence.get(position).filter(OrderRouting::showsBranch).isPresent()) {
                 holders.add(position);
             }
         }
         if (holders.size() > 1) {
             return order == Order.COMMIT
-                    ? new Course.Answered(BranchAction.Answer.commit(CommitResult.HAZARD, TWICE))
-                    : new Course.NotNow(TWICE);
+                    ? new Route.Resolved(BranchAction.Result.commit(CommitResult.HAZARD, DUPLICATE_BRANCH))
+                    : new Route.Retry(DUPLICATE_BRANCH);
         }
         if (holders.size() == 1) {
-            return new Course.To(holders.get(0));
+            return new Route.ToOne(holders.get(0));
         }
-        if (found.stream().anyMatch(Optional::isEmpty)) {
-            return new Course.NotNow("a database that may contain this branch is unreachable");
+        if (evidence.stream().anyMatch(Optional::isEmpty)) {
+            return new Route.Retry("a database that may contain this branch is unreachable");
         }
-        return order == Order.COMMIT ? new Course.Answered(missing(found)) : new Course.ToEach();
+        return order == Order.COMMIT ? new Route.Resolved(resultForMissingBranch(evidence)) : new Route.ToAll();
     }
 
     /**
      * Whether the branch is prepared or committed there. A tombstone in one database proves nothing about the others.
      */
-    private static boolean isHere(BranchEvidence evidence) {
+    private static boolean showsBranch(BranchEvidence evidence) {
         return evidence instanceof Prepared
                 || evidence instanceof Foreign
                 || (evidence instanceof Fenced fenced && fenced.kind() == FenceKind.WORK);
     }
 
-    private static BranchAction.Answer missing(List<Optional<BranchEvidence>> found) {
-        BranchEvidence known = found.stream()
+    private static BranchAction.Result resultForMissingBranch(List<Optional<BranchEvidence>> evidence) {
+        BranchEvidence strongest = evidence.stream()
                 .flatMap(Optional::stream)
                 .filter(Fenced.class::isInstance)
                 .findFirst()
-                .orElse(new Nothing());
-        return (BranchAction.Answer) BranchMachine.next(Order.COMMIT, known);
+                .orElse(new Absent());
+        return (BranchAction.Result) BranchStateMachine.next(Order.COMMIT, strongest);
     }
 
     /**
      * Combines the results of all databases into one.
      *
-     * @param answers the result of each database; null for an unreachable database
+     * @param results the result of each database; null for an unreachable database
      * @return null if a prepare order has no conclusive vote
      */
-    public static BranchAction.@Nullable Answer together(Order order, List<BranchAction.@Nullable Answer> answers) {
-        BranchAction.Answer decisive = null;
-        for (BranchAction.Answer answer : answers) {
-            if (answer != null && !isEmptyHanded(answer)) {
-                decisive = answer;
+    public static BranchAction.@Nullable Result combine(Order order, List<BranchAction.@Nullable Result> results) {
+        BranchAction.Result decisive = null;
+        for (BranchAction.Result result : results) {
+            if (result != null && !holdsNoWork(result)) {
+                decisive = result;
             }
         }
         if (decisive != null) {
             return decisive;
         }
-        boolean all = answers.stream().noneMatch(answer -> answer == null);
+        boolean allResponded = results.stream().noneMatch(result -> result == null);
         return switch (order) {
-            case PREPARE -> all ? BranchAction.Answer.vote(Vote.REFUSED, "not prepared in any database") : null;
+            case PREPARE -> allResponded ? BranchAction.Result.vote(Vote.REFUSED, "not prepared in any database") : null;
             case ABORT ->
-                all
-                        ? BranchAction.Answer.abort(AbortResult.DONE, null)
-                        : BranchAction.Answer.abort(
+                allResponded
+                        ? BranchAction.Result.abort(AbortResult.DONE, null)
+                        : BranchAction.Result.abort(
                                 AbortResult.RETRY, "a database that may contain this branch is unreachable");
             case COMMIT -> throw new IllegalArgumentException("a commit never goes to all databases");
         };
     }
 
     /** Whether this is the result of a database that no longer holds any work of the branch. */
-    private static boolean isEmptyHanded(BranchAction.Answer answer) {
-        return answer.result() == AbortResult.DONE || answer.result() == Vote.REFUSED;
+    private static boolean holdsNoWork(BranchAction.Result result) {
+        return result.result() == AbortResult.DONE || result.result() == Vote.REFUSED;
     }
 }

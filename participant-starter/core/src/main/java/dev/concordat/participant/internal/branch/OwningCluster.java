@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the cluster id
  * @param isDefault whether it is this service's default cluster, which a header without a cluster means
- * @param named whether headers name it
+ * @param namedInHeaders whether headers name it
  */
-public record OwningCluster(String id, boolean isDefault, boolean named) {
+public record OwningCluster(String id, boolean isDefault, boolean namedInHeaders) {
 
     /** The only cluster of a service without cluster settings. */
     public static final OwningCluster STANDARD = new OwningCluster(ClusterIds.STANDARD, true, false);
@@ -29,8 +29,8 @@ public record OwningCluster(String id, boolean isDefault, boolean named) {
     }
 
     /** Returns the value of the {@code cluster} parameter in headers; null to omit it. */
-    public @Nullable String parameter() {
-        return named ? id : null;
+    public @Nullable String headerParameter() {
+        return namedInHeaders ? id : null;
     }
 
     /** Whether the {@code cluster} parameter of a header, which may be absent, means this cluster. */

@@ -2,46 +2,46 @@ package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
-import dev.concordat.participant.internal.branch.BranchEvidence.Nothing;
+import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the execution of one order for one branch: read the evidence, act as {@link BranchMachine} directs, and read
+ * Plans the execution of one order for one branch: read the evidence, act as {@link BranchStateMachine} directs, and read
  * again until there is a result. Each method takes the result of a step and returns the next step. Pure apart from its
  * own fields; not thread-safe.
  */
 public final class PhaseTwoPlan {
 
-    private static final int MAX_MOVES = 4;
+    private static final int MAX_READS = 4;
     private static final Step BUSY = new Step.Busy("the branch is still active");
 
     /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Query the branch's prepared transaction, then call {@link PhaseTwoPlan#found}. */
+        /** Query the branch's prepared transaction, then call {@link PhaseTwoPlan#onPreparedLookup}. */
         record FindPrepared() implements Step {}
 
         /**
-         * Query the visible fence row, then call {@link PhaseTwoPlan#fenced}. This step follows the query for the
+         * Query the visible fence row, then call {@link PhaseTwoPlan#onFenceLookup}. This step follows the query for the
          * prepared transaction, so it detects a branch that commits in between.
          */
         record FindFence() implements Step {}
 
         /**
-         * Execute this action, then call {@link PhaseTwoPlan#performed}.
+         * Execute this action, then call {@link PhaseTwoPlan#onPerformed}.
          *
          * @param gid name of the prepared transaction; empty for a tombstone
          */
-        record Perform(BranchAction move, String gid) implements Step {}
+        record Perform(BranchAction action, String gid) implements Step {}
 
         /** Final step: return this result. */
-        record Answered(BranchAction.Answer answer) implements Step {}
+        record Done(BranchAction.Result result) implements Step {}
 
         /** Final step: no action is possible now, and the order must be retried. */
-        record Busy(String why) implements Step {}
+        record Busy(String reason) implements Step {}
     }
 
     /** The result of executing an action. */
@@ -49,27 +49,27 @@ public final class PhaseTwoPlan {
         /** The action succeeded. */
         DONE,
         /** Another session acted first; the evidence shows the resulting state. */
-        OVERTAKEN,
+        LOST_RACE,
         /** Another session is currently working on the branch. */
         BUSY
     }
 
     private final Order order;
-    private final @Nullable String remembered;
-    private final boolean once;
-    private boolean unseen;
+    private final @Nullable String cachedGid;
+    private final boolean withdrawal;
+    private boolean lookupSkipped;
     private boolean withdrawn;
-    private int looks;
+    private int reads;
 
-    /** Creates a plan. {@code remembered} is the cached gid, if any, which saves the lookup before a commit. */
-    public PhaseTwoPlan(Order order, @Nullable String remembered) {
-        this(order, remembered, false);
+    /** Creates a plan. {@code cachedGid} is the cached gid, if any, which saves the lookup before a commit. */
+    public PhaseTwoPlan(Order order, @Nullable String cachedGid) {
+        this(order, cachedGid, false);
     }
 
-    private PhaseTwoPlan(Order order, @Nullable String remembered, boolean once) {
+    private PhaseTwoPlan(Order order, @Nullable String cachedGid, boolean withdrawal) {
         this.order = order;
-        this.remembered = remembered;
-        this.once = once;
+        this.cachedGid = cachedGid;
+        this.withdrawal = withdrawal;
     }
 
     /**
@@ -77,72 +77,72 @@ public final class PhaseTwoPlan {
      * list. A duplicated request may run twice concurrently, and the other execution can prepare the branch as soon as
      * this one has released the gid. That prepared transaction belongs to the other execution and may be committed.
      */
-    public static PhaseTwoPlan withdrawal(@Nullable String remembered) {
-        return new PhaseTwoPlan(Order.ABORT, remembered, true);
+    public static PhaseTwoPlan withdrawal(@Nullable String cachedGid) {
+        return new PhaseTwoPlan(Order.ABORT, cachedGid, true);
     }
 
     /** Returns the first step. */
     public Step start() {
-        if (remembered != null && once) {
-            return new Step.Perform(new BranchAction.RollBackPrepared(), remembered);
+        if (cachedGid != null && withdrawal) {
+            return new Step.Perform(new BranchAction.RollBackPrepared(), cachedGid);
         }
-        if (remembered != null && order == Order.COMMIT) {
-            unseen = true;
-            return new Step.Perform(new BranchAction.CommitPrepared(), remembered);
+        if (cachedGid != null && order == Order.COMMIT) {
+            lookupSkipped = true;
+            return new Step.Perform(new BranchAction.CommitPrepared(), cachedGid);
         }
-        return look();
+        return readEvidence();
     }
 
-    private Step look() {
-        looks++;
-        return looks > MAX_MOVES ? BUSY : new Step.FindPrepared();
+    private Step readEvidence() {
+        reads++;
+        return reads > MAX_READS ? BUSY : new Step.FindPrepared();
     }
 
     /** Continues with the gid of the prepared transaction, or null if there is none. */
-    public Step found(@Nullable String gid) {
-        return gid == null ? new Step.FindFence() : follow(new Prepared(), gid);
+    public Step onPreparedLookup(@Nullable String gid) {
+        return gid == null ? new Step.FindFence() : nextStep(new Prepared(), gid);
     }
 
-    /** Continues after finding a prepared transaction of {@code owner}, which the role {@code self} may not finish. */
-    public Step foundForeign(String owner, String self) {
-        return follow(new BranchEvidence.Foreign(owner, self), "");
+    /** Continues after finding a prepared transaction of {@code owner}, which the role {@code currentRole} may not finish. */
+    public Step onForeignOwner(String owner, String currentRole) {
+        return nextStep(new BranchEvidence.Foreign(owner, currentRole), "");
     }
 
     /** Continues with the kind of the visible fence row, or null if there is none. */
-    public Step fenced(@Nullable FenceKind kind) {
-        return follow(kind == null ? new Nothing() : new Fenced(kind), "");
+    public Step onFenceLookup(@Nullable FenceKind kind) {
+        return nextStep(kind == null ? new Absent() : new Fenced(kind), "");
     }
 
-    private Step follow(BranchEvidence evidence, String gid) {
-        BranchAction move = BranchMachine.next(order, evidence);
-        if (withdrawn && move instanceof BranchAction.RollBackPrepared) {
-            return new Step.Answered(BranchAction.Answer.abort(AbortResult.DONE, "another execution has it"));
+    private Step nextStep(BranchEvidence evidence, String gid) {
+        BranchAction action = BranchStateMachine.next(order, evidence);
+        if (withdrawn && action instanceof BranchAction.RollBackPrepared) {
+            return new Step.Done(BranchAction.Result.abort(AbortResult.DONE, "another execution has it"));
         }
-        if (move instanceof BranchAction.Answer answer) {
-            return new Step.Answered(answer);
+        if (action instanceof BranchAction.Result result) {
+            return new Step.Done(result);
         }
-        if (move instanceof BranchAction.AskAgain again) {
-            return new Step.Busy(again.detail());
+        if (action instanceof BranchAction.Retry retry) {
+            return new Step.Busy(retry.detail());
         }
-        if (move instanceof BranchAction.CommitPrepared
-                || move instanceof BranchAction.RollBackPrepared
-                || move instanceof BranchAction.LeaveTombstone) {
-            return new Step.Perform(move, gid);
+        if (action instanceof BranchAction.CommitPrepared
+                || action instanceof BranchAction.RollBackPrepared
+                || action instanceof BranchAction.WriteTombstone) {
+            return new Step.Perform(action, gid);
         }
-        throw new IllegalStateException("no such move: " + move);
+        throw new IllegalStateException("no such move: " + action);
     }
 
     /** Continues with the result of the action. */
-    public Step performed(Effect effect) {
-        if (once && effect != Effect.BUSY) {
+    public Step onPerformed(Effect effect) {
+        if (withdrawal && effect != Effect.BUSY) {
             withdrawn = true;
         }
-        if (unseen) {
-            unseen = false;
+        if (lookupSkipped) {
+            lookupSkipped = false;
             return effect == Effect.DONE
-                    ? new Step.Answered(BranchAction.Answer.commit(CommitResult.DONE, null))
-                    : look();
+                    ? new Step.Done(BranchAction.Result.commit(CommitResult.DONE, null))
+                    : readEvidence();
         }
-        return effect == Effect.BUSY ? BUSY : look();
+        return effect == Effect.BUSY ? BUSY : readEvidence();
     }
 }

@@ -12,25 +12,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreparePlan {
 
-    /** The next step for the runner to execute. If a step fails, call {@link PreparePlan#failed}. */
+    /** The next step for the runner to execute. If a step fails, call {@link PreparePlan#onFailure}. */
     public sealed interface Step {
 
-        /** Check whether the local transaction has written anything, then call {@link PreparePlan#looked}. */
-        record LookForWrites() implements Step {}
+        /** Check whether the local transaction has written anything, then call {@link PreparePlan#onWriteCheck}. */
+        record CheckForWrites() implements Step {}
 
-        /** Commit the transaction, which has only read, then call {@link PreparePlan#committed}. */
+        /** Commit the transaction, which has only read, then call {@link PreparePlan#onCommitted}. */
         record CommitReadOnly() implements Step {}
 
-        /** Prepare the transaction under this gid, then call {@link PreparePlan#prepared}. */
+        /** Prepare the transaction under this gid, then call {@link PreparePlan#onPrepared}. */
         record Prepare(Gid gid) implements Step {}
 
         /**
          * The response to PREPARE was lost. Check on another connection whether the transaction is prepared, then call
-         * {@link PreparePlan#found}.
+         * {@link PreparePlan#onPreparedLookup}.
          */
         record FindPrepared(Gid gid) implements Step {}
 
-        /** Roll back any remaining work, then call {@link PreparePlan#rolledBack}, even if the rollback failed. */
+        /** Roll back any remaining work, then call {@link PreparePlan#onRolledBack}, even if the rollback failed. */
         record RollBack(Cause cause) implements Step {}
 
         /**
@@ -44,15 +44,15 @@ public final class PreparePlan {
     /** The reason why a branch is refused. */
     public enum Cause {
         /** The transaction timed out before the branch was prepared. */
-        TIME_IS_UP,
+        TIMEOUT,
         /** A step failed; the most recent failure is the cause. */
         FAILURE
     }
 
     private final Gid.Owner owner;
     private final BranchKey key;
-    private @Nullable Gid asked;
-    private boolean sought;
+    private @Nullable Gid requestedGid;
+    private boolean lookupAttempted;
 
     public PreparePlan(Gid.Owner owner, BranchKey key) {
         this.owner = owner;
@@ -61,54 +61,54 @@ public final class PreparePlan {
 
     /** Returns the first step. */
     public Step start() {
-        return new Step.LookForWrites();
+        return new Step.CheckForWrites();
     }
 
     /** Continues with the result of the write check and the time left until the deadline, which is never negative. */
-    public Step looked(boolean written, Duration timeLeft) {
+    public Step onWriteCheck(boolean written, Duration timeLeft) {
         if (!written) {
             return new Step.CommitReadOnly();
         }
         if (timeLeft.isZero()) {
-            return new Step.RollBack(Cause.TIME_IS_UP);
+            return new Step.RollBack(Cause.TIMEOUT);
         }
-        asked = new Gid(owner, key, timeLeft);
-        return new Step.Prepare(asked);
+        requestedGid = new Gid(owner, key, timeLeft);
+        return new Step.Prepare(requestedGid);
     }
 
     /** Continues after the read-only commit; the branch needs no decision. */
-    public Step committed() {
+    public Step onCommitted() {
         return new Step.Voted(Vote.READ_ONLY, null);
     }
 
     /** Continues after the database has confirmed PREPARE. */
-    public Step prepared() {
-        return new Step.Voted(Vote.PREPARED, asked);
+    public Step onPrepared() {
+        return new Step.Voted(Vote.PREPARED, requestedGid);
     }
 
     /**
      * Continues after a failed step.
      *
-     * @param mayHaveHappened whether the statement may have been executed despite the failure
+     * @param outcomeUnknown whether the statement may have been executed despite the failure
      */
-    public Step failed(boolean mayHaveHappened) {
-        if (asked == null || sought || !mayHaveHappened) {
+    public Step onFailure(boolean outcomeUnknown) {
+        if (requestedGid == null || lookupAttempted || !outcomeUnknown) {
             return new Step.RollBack(Cause.FAILURE);
         }
-        sought = true;
-        return new Step.FindPrepared(asked);
+        lookupAttempted = true;
+        return new Step.FindPrepared(requestedGid);
     }
 
     /**
      * Continues with the result of the lookup. If the branch was not found, its PREPARE may still be in flight: it is
      * refused and will receive the abort.
      */
-    public Step found(boolean prepared) {
-        return prepared ? prepared() : new Step.RollBack(Cause.FAILURE);
+    public Step onPreparedLookup(boolean prepared) {
+        return prepared ? onPrepared() : new Step.RollBack(Cause.FAILURE);
     }
 
     /** Continues after the rollback; the branch is refused. */
-    public Step rolledBack() {
+    public Step onRolledBack() {
         return new Step.Voted(Vote.REFUSED, null);
     }
 }

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
  * depend on the retention or on any clock.
  *
  * @param retention minimum age of every row
- * @param lateWork minimum age of a tombstone, so that work still in flight is refused rather than prepared and rolled
+ * @param tombstoneRetention minimum age of a tombstone, so that work still in flight is refused rather than prepared and rolled
  *     back, even if the coordinators forget within seconds
  */
-public record PurgeRule(Gid.Owner owner, Duration retention, Duration lateWork) {
+public record PurgeRule(Gid.Owner owner, Duration retention, Duration tombstoneRetention) {
 
     /**
      * A fence row.
@@ -56,6 +56,6 @@ public record PurgeRule(Gid.Owner owner, Duration retention, Duration lateWork) 
 
     private boolean isOldEnough(Row row) {
         return row.age().compareTo(retention) >= 0
-                && (row.kind() == FenceKind.WORK || row.age().compareTo(lateWork) >= 0);
+                && (row.kind() == FenceKind.WORK || row.age().compareTo(tombstoneRetention) >= 0);
     }
 }

@@ -32,7 +32,7 @@ public final class RecoveryPlan {
      * @param age time since PREPARE, by the database's clock
      * @param timeout age after which the branch counts as expired
      */
-    public record Waiting(BranchKey branch, Duration age, Duration timeout) {
+    public record WaitingBranch(BranchKey branch, Duration age, Duration timeout) {
 
         /** Whether it has waited longer than its timeout. */
         public boolean isExpired() {
@@ -44,30 +44,30 @@ public final class RecoveryPlan {
      * The limits of a round.
      *
      * @param grace minimum age for an inquiry; younger branches are expected to receive their order
-     * @param mostInquiries maximum number of inquiries per request
+     * @param maxInquiries maximum number of inquiries per request
      */
-    public record Bounds(Duration grace, int mostInquiries) {}
+    public record Limits(Duration grace, int maxInquiries) {}
 
     /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Send the inquiries, then call {@link RecoveryPlan#answered} or {@link RecoveryPlan#unanswered}. */
-        record Ask(List<Inquiry> inquiries) implements Step {}
+        /** Send the inquiries, then call {@link RecoveryPlan#onResponse} or {@link RecoveryPlan#onNoResponse}. */
+        record Inquire(List<Inquiry> inquiries) implements Step {}
 
         /**
-         * Execute the order for these branches, then call {@link RecoveryPlan#carriedOut}, regardless of the result.
+         * Execute the order for these branches, then call {@link RecoveryPlan#onExecuted}, regardless of the result.
          */
-        record CarryOut(Order order, List<BranchKey> branches) implements Step {}
+        record Execute(Order order, List<BranchKey> branches) implements Step {}
 
         /** Final step: the round is complete. */
-        record Over() implements Step {}
+        record Done() implements Step {}
     }
 
     private final ParticipantName self;
     private final OwningCluster cluster;
-    private final Deque<List<Waiting>> calls = new ArrayDeque<>();
+    private final Deque<List<WaitingBranch>> batches = new ArrayDeque<>();
     private final Deque<Step> orders = new ArrayDeque<>();
-    private List<Waiting> asked = List.of();
+    private List<WaitingBranch> currentBatch = List.of();
 
     /**
      * Creates a round for the branches that are currently prepared in the database.
@@ -75,27 +75,27 @@ public final class RecoveryPlan {
      * @param self the inquiring participant, so that the response is not about another participant's branches with the
      *     same ids
      * @param cluster the cluster that receives the inquiries. Branches of other clusters are skipped: it would abort them
-     * @param since when earlier rounds first saw each branch; updated with this round
+     * @param ages when earlier rounds first saw each branch; updated with this round
      * @param nanos current reading of this process's monotonic clock
      */
     public RecoveryPlan(
             ParticipantName self,
             OwningCluster cluster,
-            Collection<Waiting> found,
-            WaitingSince since,
+            Collection<WaitingBranch> found,
+            InDoubtAges ages,
             long nanos,
-            Bounds bounds) {
+            Limits limits) {
         this.self = self;
         this.cluster = cluster;
-        List<Waiting> own =
-                found.stream().filter(one -> cluster.owns(one.branch())).toList();
-        since.look(own.stream().map(Waiting::branch).toList(), nanos);
-        List<Waiting> old = own.stream()
-                .map(one -> new Waiting(one.branch(), since.age(one.branch(), one.age(), nanos), one.timeout()))
-                .filter(one -> one.age().compareTo(bounds.grace()) >= 0)
+        List<WaitingBranch> owned =
+                found.stream().filter(waiting -> cluster.owns(waiting.branch())).toList();
+        ages.update(owned.stream().map(WaitingBranch::branch).toList(), nanos);
+        List<WaitingBranch> due = owned.stream()
+                .map(waiting -> new WaitingBranch(waiting.branch(), ages.age(waiting.branch(), waiting.age(), nanos), waiting.timeout()))
+                .filter(waiting -> waiting.age().compareTo(limits.grace()) >= 0)
                 .toList();
-        for (int start = 0; start < old.size(); start += bounds.mostInquiries()) {
-            calls.add(old.subList(start, Math.min(old.size(), start + bounds.mostInquiries())));
+        for (int start = 0; start < due.size(); start += limits.maxInquiries()) {
+            batches.add(due.subList(start, Math.min(due.size(), start + limits.maxInquiries())));
         }
     }
 
@@ -108,18 +108,18 @@ public final class RecoveryPlan {
         if (!orders.isEmpty()) {
             return orders.remove();
         }
-        if (calls.isEmpty()) {
-            return new Step.Over();
+        if (batches.isEmpty()) {
+            return new Step.Done();
         }
-        asked = calls.remove();
-        return new Step.Ask(asked.stream().map(this::inquiry).toList());
+        currentBatch = batches.remove();
+        return new Step.Inquire(currentBatch.stream().map(this::inquiry).toList());
     }
 
-    private Inquiry inquiry(Waiting about) {
+    private Inquiry inquiry(WaitingBranch waiting) {
         return new Inquiry(
-                about.branch().transaction().value(),
-                about.branch().branch().value(),
-                about.isExpired() ? Boolean.TRUE : null,
+                waiting.branch().transaction().value(),
+                waiting.branch().branch().value(),
+                waiting.isExpired() ? Boolean.TRUE : null,
                 self.value());
     }
 
@@ -128,19 +128,19 @@ public final class RecoveryPlan {
      *
      * @throws IllegalArgumentException if the response is malformed; no part of it is then executed, and the round ends
      */
-    public Step answered(List<BranchOutcome> outcomes) {
-        Set<BranchKey> about = new LinkedHashSet<>();
-        asked.forEach(one -> about.add(one.branch()));
-        Map<Order, Set<BranchKey>> ordered = new EnumMap<>(Order.class);
-        for (BranchOutcome told : outcomes) {
-            BranchKey key = cluster.key(TransactionId.parse(told.transaction()), new BranchId(told.branch()));
-            Outcome outcome = Outcome.fromWire(told.outcome());
-            if (outcome != Outcome.PENDING && about.contains(key)) {
-                ordered.computeIfAbsent(order(outcome), none -> new LinkedHashSet<>())
+    public Step onResponse(List<BranchOutcome> outcomes) {
+        Set<BranchKey> requested = new LinkedHashSet<>();
+        currentBatch.forEach(waiting -> requested.add(waiting.branch()));
+        Map<Order, Set<BranchKey>> keysByOrder = new EnumMap<>(Order.class);
+        for (BranchOutcome reported : outcomes) {
+            BranchKey key = cluster.key(TransactionId.parse(reported.transaction()), new BranchId(reported.branch()));
+            Outcome outcome = Outcome.fromWire(reported.outcome());
+            if (outcome != Outcome.PENDING && requested.contains(key)) {
+                keysByOrder.computeIfAbsent(order(outcome), unused -> new LinkedHashSet<>())
                         .add(key);
             }
         }
-        ordered.forEach((order, keys) -> orders.add(new Step.CarryOut(order, new ArrayList<>(keys))));
+        keysByOrder.forEach((order, keys) -> orders.add(new Step.Execute(order, new ArrayList<>(keys))));
         return next();
     }
 
@@ -153,12 +153,12 @@ public final class RecoveryPlan {
     }
 
     /** Continues after no coordinator responded; the branches wait for the next round. */
-    public Step unanswered() {
+    public Step onNoResponse() {
         return next();
     }
 
     /** Continues after an attempt to execute an order; unfinished branches are included in the next round. */
-    public Step carriedOut() {
+    public Step onExecuted() {
         return next();
     }
 }

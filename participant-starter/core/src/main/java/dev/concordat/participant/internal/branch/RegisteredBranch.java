@@ -54,13 +54,13 @@ sealed interface RegisteredBranch {
 
         /** Returns the text for the abort message; {@code note} is another problem that occurred in the meantime. */
         String describe(@Nullable String note) {
-            String whole = cause + (note == null ? "" : " (" + note + ")");
+            String message = cause + (note == null ? "" : " (" + note + ")");
             return "rolled-back".equals(reason)
                     ? "no exception that causes an abort was propagated, and no later attempt"
                             + " succeeded. Let the exception propagate (a checked one needs"
                             + " rollbackFor), or give up atomicity for it with @ToleratesRollback: "
-                            + whole
-                    : whole;
+                            + message
+                    : message;
         }
     }
 
@@ -81,7 +81,7 @@ sealed interface RegisteredBranch {
     }
 
     /** A call that has returned and whose branches are registered under their own ids. */
-    record Answered() implements RegisteredBranch {
+    record Responded() implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
             return Optional.empty();

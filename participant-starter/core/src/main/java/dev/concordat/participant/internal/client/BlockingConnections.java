@@ -48,9 +48,9 @@ final class BlockingConnections {
     Response post(Endpoint node, HttpRequest request, byte[] body, Duration timeout) throws IOException {
         URL url = request.uri().toURL();
         HttpURLConnection connection = (HttpURLConnection)
-                (node.via() == null
+                (node.proxyAddress() == null
                         ? url.openConnection()
-                        : url.openConnection(new Proxy(Proxy.Type.HTTP, node.via())));
+                        : url.openConnection(new Proxy(Proxy.Type.HTTP, node.proxyAddress())));
         Supplier<SSLContext> contexts = settings.tls();
         if ((contexts != null || node.serverName() != null) && connection instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(sockets(contexts == null ? null : contexts.get(), node.serverName()));
@@ -77,14 +77,14 @@ final class BlockingConnections {
 
     private SSLSocketFactory sockets(@Nullable SSLContext context, @Nullable String serverName) {
         String key = Objects.requireNonNullElse(serverName, "");
-        Tls known = tls.get(key);
-        if (known == null || !Objects.equals(known.context(), context)) {
+        Tls cached = tls.get(key);
+        if (cached == null || !Objects.equals(cached.context(), context)) {
             SSLSocketFactory sockets =
                     context == null ? HttpsURLConnection.getDefaultSSLSocketFactory() : context.getSocketFactory();
-            known = new Tls(context, serverName == null ? sockets : new NamedSockets(sockets, serverName));
-            tls.put(key, known);
+            cached = new Tls(context, serverName == null ? sockets : new SniSocketFactory(sockets, serverName));
+            tls.put(key, cached);
         }
-        return known.sockets();
+        return cached.sockets();
     }
 
     /** Closes the connections of the calls in progress. */

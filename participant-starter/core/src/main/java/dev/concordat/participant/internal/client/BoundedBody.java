@@ -18,7 +18,7 @@ final class BoundedBody implements BodySubscriber<String> {
 
     private final BodySubscriber<String> text = BodySubscribers.ofString(StandardCharsets.UTF_8);
     private Flow.@Nullable Subscription subscription;
-    private long left = MAX_BYTES;
+    private long remaining = MAX_BYTES;
 
     @Override
     public CompletionStage<String> getBody() {
@@ -33,11 +33,11 @@ final class BoundedBody implements BodySubscriber<String> {
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
-        if (left < 0) {
+        if (remaining < 0) {
             return;
         }
-        left -= buffers.stream().mapToLong(ByteBuffer::remaining).sum();
-        if (left >= 0) {
+        remaining -= buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (remaining >= 0) {
             text.onNext(buffers);
             return;
         }
@@ -54,7 +54,7 @@ final class BoundedBody implements BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        if (left >= 0) {
+        if (remaining >= 0) {
             text.onComplete();
         }
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class CallbackProbe {
 
     /** User agent of a probe, which must not be taken for a callback. */
-    public static final String AGENT = "concordat-probe";
+    public static final String USER_AGENT = "concordat-probe";
 
     /** Returned if nothing listens at the URL. */
     public static final int NO_CONNECTION = -1;
@@ -43,7 +43,7 @@ public final class CallbackProbe {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commit"))
                     .timeout(TIMEOUT)
-                    .header("User-Agent", AGENT)
+                    .header("User-Agent", USER_AGENT)
                     .header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofString(body))
                     .build();

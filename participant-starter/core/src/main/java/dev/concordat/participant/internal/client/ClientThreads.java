@@ -22,7 +22,7 @@ final class ClientThreads {
     private final ExecutorService threads;
 
     ClientThreads() {
-        this(ClientThreads::thread);
+        this(ClientThreads::newThread);
     }
 
     ClientThreads(ThreadFactory factory) {
@@ -31,7 +31,7 @@ final class ClientThreads {
     }
 
     /** The thread outlives the transaction whose call starts it, so it inherits no thread locals. */
-    private static Thread thread(Runnable task) {
+    private static Thread newThread(Runnable task) {
         Thread thread = new Thread(null, task, "concordat-client", 0, false);
         thread.setDaemon(true);
         return thread;
@@ -67,12 +67,12 @@ final class ClientThreads {
     }
 
     /** Schedules a short task that must not be lost. If no thread can be created, it runs on the timer thread. */
-    void later(Runnable task, long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, this::runAnyway)
+    void schedule(Runnable task, long nanos) {
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, this::executeOrRunInline)
                 .execute(task);
     }
 
-    private void runAnyway(Runnable task) {
+    private void executeOrRunInline(Runnable task) {
         try {
             threads.execute(task);
         } catch (OutOfMemoryError noThread) {

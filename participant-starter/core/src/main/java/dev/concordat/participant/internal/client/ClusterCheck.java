@@ -114,7 +114,7 @@ final class ClusterCheck {
         Map<Endpoint, NodeView> views = read(added);
         Set<Endpoint> foreign = new HashSet<>();
         views.forEach((node, view) -> known.stream()
-                .flatMap(ours -> ours.conflictWith(view).stream())
+                .flatMap(knownView -> knownView.conflictWith(view).stream())
                 .findFirst()
                 .ifPresent(conflict -> {
                     foreign.add(node);
@@ -139,7 +139,7 @@ final class ClusterCheck {
         if (nanos.getAsLong() - lastCheck >= INTERVAL.toNanos() && idle.compareAndSet(true, false)) {
             var unused = threads.call(this::recheck).exceptionally(failure -> {
                 LOG.warn("Could not check whether the coordinators are one cluster", failure);
-                finished();
+                finishCheck();
                 return false;
             });
         }
@@ -147,12 +147,12 @@ final class ClusterCheck {
     }
 
     private boolean recheck() {
-        boolean before = refusal != null;
+        boolean hadConflict = refusal != null;
         check();
-        String now = refusal;
-        if (now != null && !before) {
-            LOG.error("No coordinator is used until this is fixed, problem={}", now);
-        } else if (now == null && before) {
+        String conflict = refusal;
+        if (conflict != null && !hadConflict) {
+            LOG.error("No coordinator is used until this is fixed, problem={}", conflict);
+        } else if (conflict == null && hadConflict) {
             LOG.info("The coordinators are one cluster again");
         }
         return true;
@@ -164,8 +164,8 @@ final class ClusterCheck {
         Map<Pair, Optional<String>> found = listed.size() < 2 ? Map.of() : compare(listed);
         if (found.entrySet().stream()
                 .anyMatch(pair -> pair.getValue().isPresent() && !conflicts.containsKey(pair.getKey()))) {
-            Map<Pair, Optional<String>> again = pause() ? compare(listed) : Map.of();
-            found.forEach((pair, conflict) -> conflict.flatMap(seen -> again.getOrDefault(pair, Optional.empty()))
+            Map<Pair, Optional<String>> secondPass = pause() ? compare(listed) : Map.of();
+            found.forEach((pair, conflict) -> conflict.flatMap(seen -> secondPass.getOrDefault(pair, Optional.empty()))
                     .ifPresent(confirmed -> conflicts.put(pair, confirmed)));
         }
         found.forEach((pair, conflict) -> {
@@ -179,10 +179,10 @@ final class ClusterCheck {
                         + conflict.getKey().second() + " in " + origin + " are not one cluster: "
                         + conflict.getValue())
                 .orElse(null);
-        finished();
+        finishCheck();
     }
 
-    private void finished() {
+    private void finishCheck() {
         lastCheck = nanos.getAsLong();
         idle.set(true);
     }
@@ -203,9 +203,9 @@ final class ClusterCheck {
         return found;
     }
 
-    private Map<Endpoint, NodeView> read(Collection<Endpoint> which) {
+    private Map<Endpoint, NodeView> read(Collection<Endpoint> endpoints) {
         Map<Endpoint, CompletableFuture<RequestResult>> calls = new LinkedHashMap<>();
-        which.forEach(node -> calls.put(
+        endpoints.forEach(node -> calls.put(
                 node,
                 reader.apply(node, TIMEOUT)
                         .completeOnTimeout(
@@ -219,7 +219,7 @@ final class ClusterCheck {
 
     private static Optional<NodeView> view(RequestResult result) {
         try {
-            return result instanceof RequestResult.Answered response
+            return result instanceof RequestResult.Responded response
                     ? NodeView.of(Json.wire().tree(response.body()))
                     : Optional.empty();
         } catch (JsonException malformed) {

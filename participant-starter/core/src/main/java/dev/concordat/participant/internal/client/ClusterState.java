@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
  * What a cluster reports about itself.
  *
  * @param id null for older coordinators, which do not report it
- * @param decides whether it has a leader and is not closed after a restore
+ * @param acceptsTransactions whether it has a leader and is not closed after a restore
  */
-public record ClusterState(@Nullable String id, boolean decides) {}
+public record ClusterState(@Nullable String id, boolean acceptsTransactions) {}

@@ -24,7 +24,7 @@ final class ClusterStateClient {
     }
 
     Optional<ClusterState> state(Duration budget) {
-        if (!(transport.send("GET", "/v1/cluster", null, budget) instanceof RequestResult.Answered response)
+        if (!(transport.send("GET", "/v1/cluster", null, budget) instanceof RequestResult.Responded response)
                 || response.status() != OK) {
             return Optional.empty();
         }
@@ -50,7 +50,7 @@ final class ClusterStateClient {
     private boolean servesReads(Duration budget) {
         TransactionId unknown = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
         return transport.send("GET", "/v1/transactions/" + unknown, null, budget)
-                        instanceof RequestResult.Answered response
+                        instanceof RequestResult.Responded response
                 && response.status() == NOT_FOUND;
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.client;
 
-import dev.concordat.participant.internal.request.GroupPlan;
+import dev.concordat.participant.internal.request.CommitBatchPlan;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.CommitsRequest;
@@ -18,25 +18,25 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Batches the commit requests to one node according to {@link GroupPlan}. Each commit shares the fate of its batch
+ * Batches the commit requests to one node according to {@link CommitBatchPlan}. Each commit shares the fate of its batch
  * (rejected, lost, delayed or duplicated), as if it had been sent alone at that moment. Thread-safe.
  */
 final class CommitGroups {
 
     /**
      * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
-     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link GroupPlan#PATIENCE}. A
+     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link GroupPlan#MAX_LINGER}. A
      * hanging participant then cannot block commits that do not involve it.
      */
-    static final int MOST_UNDER_WAY = 10;
+    static final int MAX_IN_FLIGHT = 10;
 
     private final LongSupplier nanos;
-    private final Sender groups;
-    private final Later later;
-    private final AtomicBoolean looksAgain = new AtomicBoolean();
+    private final Sender sender;
+    private final Scheduler scheduler;
+    private final AtomicBoolean sendScheduled = new AtomicBoolean();
 
     /** Guarded by its own monitor. */
-    private final GroupPlan<Waiting> plan = new GroupPlan<>(MOST_UNDER_WAY);
+    private final CommitBatchPlan<QueuedCommit> plan = new CommitBatchPlan<>(MAX_IN_FLIGHT);
 
     /** Sends a batch to the node. */
     interface Sender {
@@ -46,139 +46,139 @@ final class CommitGroups {
     }
 
     /** The request that sends a commit without batching. */
-    record Alone(int length, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
+    record SingleRequest(int length, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
 
-    private record Waiting(GroupedCommit commit, Alone alone, CompletableFuture<RequestResult> reply)
-            implements GroupPlan.Member {
+    private record QueuedCommit(GroupedCommit commit, SingleRequest single, CompletableFuture<RequestResult> reply)
+            implements CommitBatchPlan.Item {
 
         @Override
         public int length() {
-            return alone.length();
+            return single.length();
         }
 
         @Override
-        public boolean isWanted() {
+        public boolean isAwaited() {
             return !reply.isDone();
         }
     }
 
     /** Runs a task after a delay in nanoseconds, on any thread. */
-    interface Later {
+    interface Scheduler {
 
-        void run(Runnable task, long delay);
+        void schedule(Runnable task, long delay);
     }
 
-    CommitGroups(LongSupplier nanos, Sender groups, Later later) {
+    CommitGroups(LongSupplier nanos, Sender sender, Scheduler scheduler) {
         this.nanos = nanos;
-        this.groups = groups;
-        this.later = later;
+        this.sender = sender;
+        this.scheduler = scheduler;
     }
 
     /**
      * Queues a commit. The future never completes exceptionally; canceling it removes the commit if it has not been
      * sent yet.
      */
-    CompletableFuture<RequestResult> ask(GroupedCommit commit, Alone alone) {
-        Waiting asked = new Waiting(commit, alone, new CompletableFuture<>());
+    CompletableFuture<RequestResult> submit(GroupedCommit commit, SingleRequest single) {
+        QueuedCommit queued = new QueuedCommit(commit, single, new CompletableFuture<>());
         synchronized (plan) {
-            plan.add(asked);
+            plan.add(queued);
         }
-        sendWaiting();
-        return asked.reply();
+        sendQueued();
+        return queued.reply();
     }
 
-    private void sendWaiting() {
-        for (List<Waiting> group = next(); !group.isEmpty(); group = next()) {
+    private void sendQueued() {
+        for (List<QueuedCommit> group = next(); !group.isEmpty(); group = next()) {
             send(group);
         }
-        lookAgain();
+        scheduleSend();
     }
 
     /** Schedules the next attempt to send. One timer serves all waiting commits. */
-    private void lookAgain() {
+    private void scheduleSend() {
         long delay;
         synchronized (plan) {
-            delay = plan.lookAgainIn(nanos.getAsLong());
+            delay = plan.nextCheckDelay(nanos.getAsLong());
         }
-        if (delay > 0 && looksAgain.compareAndSet(false, true)) {
-            later.run(
+        if (delay > 0 && sendScheduled.compareAndSet(false, true)) {
+            scheduler.schedule(
                     () -> {
-                        looksAgain.set(false);
-                        sendWaiting();
+                        sendScheduled.set(false);
+                        sendQueued();
                     },
                     delay);
         }
     }
 
-    private List<Waiting> next() {
+    private List<QueuedCommit> next() {
         synchronized (plan) {
             return plan.next(nanos.getAsLong());
         }
     }
 
-    private void send(List<Waiting> group) {
-        CompletableFuture<RequestResult> request = begun(group);
-        AtomicInteger wanted = new AtomicInteger(group.size());
-        for (Waiting each : group) {
-            var unused = each.reply().whenComplete((reply, failure) -> {
-                if (wanted.decrementAndGet() == 0) {
+    private void send(List<QueuedCommit> group) {
+        CompletableFuture<RequestResult> request = startRequest(group);
+        AtomicInteger waiters = new AtomicInteger(group.size());
+        for (QueuedCommit queued : group) {
+            var unused = queued.reply().whenComplete((reply, failure) -> {
+                if (waiters.decrementAndGet() == 0) {
                     request.cancel(true);
                 }
             });
         }
         var unused = request.whenComplete((reply, failure) ->
-                ended(group, reply == null ? new RequestResult.Lost("given up: " + failure) : reply));
+                onResult(group, reply == null ? new RequestResult.Lost("given up: " + failure) : reply));
     }
 
-    private CompletableFuture<RequestResult> begun(List<Waiting> group) {
+    private CompletableFuture<RequestResult> startRequest(List<QueuedCommit> group) {
         try {
             if (group.size() == 1) {
-                return group.get(0).alone().request().get();
+                return group.get(0).single().request().get();
             }
-            List<GroupedCommit> commits = group.stream().map(Waiting::commit).toList();
-            Duration longest = group.stream()
-                    .map(each -> each.alone().timeout())
+            List<GroupedCommit> commits = group.stream().map(QueuedCommit::commit).toList();
+            Duration maxTimeout = group.stream()
+                    .map(queued -> queued.single().timeout())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            return groups.post("/v1/commits", Json.wire().write(new CommitsRequest(commits)), longest);
+            return sender.post("/v1/commits", Json.wire().write(new CommitsRequest(commits)), maxTimeout);
         } catch (RuntimeException e) {
             // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));
         }
     }
 
-    private void ended(List<Waiting> group, RequestResult reply) {
-        GroupPlan.Verdict verdict;
+    private void onResult(List<QueuedCommit> group, RequestResult reply) {
+        CommitBatchPlan.Disposition disposition;
         synchronized (plan) {
-            verdict = plan.ended(group, reply, nanos.getAsLong());
+            disposition = plan.onResult(group, reply, nanos.getAsLong());
         }
-        sendWaiting();
-        if (verdict == GroupPlan.Verdict.SAME_FOR_EACH) {
-            group.forEach(each -> each.reply().complete(reply));
-        } else if (verdict == GroupPlan.Verdict.ONE_FOR_EACH && reply instanceof RequestResult.Answered answered) {
-            answerEach(group, answered.body());
+        sendQueued();
+        if (disposition == CommitBatchPlan.Disposition.SHARED_RESULT) {
+            group.forEach(queued -> queued.reply().complete(reply));
+        } else if (disposition == CommitBatchPlan.Disposition.RESULT_PER_COMMIT && reply instanceof RequestResult.Responded response) {
+            completeEach(group, response.body());
         }
     }
 
-    private void answerEach(List<Waiting> group, String body) {
-        JsonValue answers;
+    private void completeEach(List<QueuedCommit> group, String body) {
+        JsonValue responses;
         try {
-            answers = Json.wire().tree(body).path("answers");
+            responses = Json.wire().tree(body).path("answers");
         } catch (JsonException malformed) {
-            answers = JsonValue.MISSING;
+            responses = JsonValue.MISSING;
         }
         for (int i = 0; i < group.size(); i++) {
-            Waiting each = group.get(i);
-            each.reply().complete(read(each.commit(), answers.path(i)));
+            QueuedCommit queued = group.get(i);
+            queued.reply().complete(read(queued.commit(), responses.path(i)));
         }
     }
 
-    private static RequestResult read(GroupedCommit commit, JsonValue answer) {
-        JsonValue body = answer.path("body");
-        return GroupPlan.told(
+    private static RequestResult read(GroupedCommit commit, JsonValue response) {
+        JsonValue body = response.path("body");
+        return CommitBatchPlan.resultFor(
                 commit.transaction(),
-                answer.path("transaction").asString(""),
-                answer.path("status").asInt(0),
+                response.path("transaction").asString(""),
+                response.path("status").asInt(0),
                 body.path("type").asString(""),
                 body.toString());
     }

@@ -46,9 +46,9 @@ final class CompletionWaiter {
                             transaction,
                             reply);
                     attempt++;
-                } else if (committed.carriedOut()) {
+                } else if (committed.completed()) {
                     return List.of();
-                } else if (reply instanceof RequestResult.Answered response) {
+                } else if (reply instanceof RequestResult.Responded response) {
                     unconfirmed =
                             unconfirmed(ResponseBodies.tree(response.body()).path("branches"), unconfirmed);
                 }
@@ -72,7 +72,7 @@ final class CompletionWaiter {
 
     /** Pauses before the next request, because nodes may reject it or be configured not to wait for branches. */
     private static void pause(RequestResult reply, long end) throws InterruptedException {
-        Duration retryAfter = reply instanceof RequestResult.NotDelivered refused ? refused.away() : Duration.ZERO;
+        Duration retryAfter = reply instanceof RequestResult.NotDelivered refused ? refused.retryAfter() : Duration.ZERO;
         TimeUnit.NANOSECONDS.sleep(Math.min(Math.max(retryAfter.toNanos(), PAUSE.toNanos()), end - System.nanoTime()));
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class CoordinatorClient {
 
     private final CoordinatorTransport transport;
-    private final ObservedDecisions observed;
+    private final DecisionObserver observer;
     private final DecisionClient decisions;
     private final CompletionWaiter completion;
     private final OutcomeClient outcomes;
@@ -37,7 +37,7 @@ public final class CoordinatorClient {
     /** Creates a client with its own connection pool. */
     public CoordinatorClient(CoordinatorSettings settings, ObservationRegistry observations) {
         this.transport = new CoordinatorTransport(settings);
-        this.observed = new ObservedDecisions(observations);
+        this.observer = new DecisionObserver(observations);
         this.decisions = new DecisionClient(transport);
         this.completion = new CompletionWaiter(transport);
         this.outcomes = new OutcomeClient(transport);
@@ -53,7 +53,7 @@ public final class CoordinatorClient {
      * @return why they are not one cluster; empty if they are, or if too few respond for a comparison
      */
     public Optional<String> checkCluster() {
-        return transport.cluster().start();
+        return transport.clusterCheck().start();
     }
 
     /**
@@ -78,9 +78,9 @@ public final class CoordinatorClient {
             Duration budget,
             Duration timeLeft,
             boolean await) {
-        return observed.observe(
+        return observer.observe(
                 "commit",
-                headers -> decisions.commit(transaction, branches, headers, new Budget(budget, timeLeft), await));
+                headers -> decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), await));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class CoordinatorClient {
 
     /** Requests the decision to abort. */
     public CommitReply abort(TransactionId transaction, String reason, List<BranchRequest> branches, Duration budget) {
-        return observed.observe("abort", headers -> decisions.abort(transaction, reason, branches, headers, budget));
+        return observer.observe("abort", headers -> decisions.abort(transaction, reason, branches, headers, budget));
     }
 
     /**
@@ -146,12 +146,12 @@ public final class CoordinatorClient {
     /**
      * Returns the outstanding work of a participant; empty if no coordinator responds, or none knows the participant.
      */
-    public Optional<Backlog> backlog(ParticipantName participant, Duration budget) {
+    public Optional<ParticipantBacklog> backlog(ParticipantName participant, Duration budget) {
         return participants.backlog(participant, budget);
     }
 
     /** Deregisters an instance. Makes at most one attempt per node, because the lease expires anyway. */
-    public void leave(ParticipantName participant, String instance, Duration budget) {
+    public void deregister(ParticipantName participant, String instance, Duration budget) {
         leases.deregister(participant, instance, budget);
     }
 }

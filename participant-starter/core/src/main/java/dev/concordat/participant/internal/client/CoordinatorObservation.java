@@ -69,9 +69,9 @@ public enum CoordinatorObservation implements ObservationDocumentation {
     /** The low-cardinality keys of {@link #DECISION}. */
     public enum Key implements KeyName {
         /** The requested decision: {@code commit} or {@code abort}. */
-        ASKED("asked"),
+        REQUEST("asked"),
         /** {@code committed}, {@code aborted}, {@code nothing-decided} or {@code unknown}. */
-        ANSWER("answer");
+        RESPONSE("answer");
 
         private final String key;
 

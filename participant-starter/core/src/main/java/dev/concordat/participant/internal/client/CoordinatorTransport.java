@@ -39,25 +39,25 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorTransport {
 
     /** Without this user agent, coordinators assume an older starter that knows only the old problem types. */
-    private static final String AGENT = "concordat-starter";
+    private static final String USER_AGENT = "concordat-starter";
 
-    private static final Map<String, String> AWAITING = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
+    private static final Map<String, String> AWAIT_HEADERS = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
 
     /** The time needed for a decision and the subsequent wait for the branches. */
-    private static final Duration ENOUGH = AwaitHeader.LONGEST.multipliedBy(2);
+    private static final Duration MIN_AWAIT_TIMEOUT = AwaitHeader.LONGEST.multipliedBy(2);
 
     private final CoordinatorSettings settings;
-    private final Connections connections;
+    private final HttpClientCache httpClientCache;
     private final BlockingConnections blocking;
     private final ClientThreads threads = new ClientThreads();
     private final HedgeBudget hedges = new HedgeBudget();
     private final AtomicReference<@Nullable Endpoint> preferred = new AtomicReference<>();
-    private final NodeList list;
-    private final OlderNodes older = new OlderNodes(System::nanoTime);
+    private final NodeList nodeList;
+    private final LegacyNodes legacyNodes = new LegacyNodes(System::nanoTime);
     private final LeaderHint leaderHint = new LeaderHint(System::nanoTime);
     private final Map<Endpoint, CommitGroups> groups = new ConcurrentHashMap<>();
-    private final ClusterCheck cluster;
-    private volatile Runnable onPreferred = () -> {};
+    private final ClusterCheck clusterCheck;
+    private volatile Runnable preferredNodeListener = () -> {};
 
     CoordinatorTransport(CoordinatorSettings settings) {
         this(settings, InetAddress::getAllByName);
@@ -65,16 +65,16 @@ final class CoordinatorTransport {
 
     CoordinatorTransport(CoordinatorSettings settings, NodeLookup.Resolver dns) {
         this.settings = settings;
-        this.connections = new Connections(settings);
+        this.httpClientCache = new HttpClientCache(settings);
         this.blocking = new BlockingConnections(settings);
-        this.list = new NodeList(settings.nodes(), dns, this::admit, System::nanoTime);
-        this.cluster = new ClusterCheck(
-                list::get,
+        this.nodeList = new NodeList(settings.nodes(), dns, this::admit, System::nanoTime);
+        this.clusterCheck = new ClusterCheck(
+                nodeList::get,
                 settings.nodes().origin(),
                 (node, timeout) -> exchange(node, request("GET", "/v1/cluster", null, node, timeout)),
                 System::nanoTime,
                 ClusterCheck.CONFIRMATION);
-        list.start();
+        nodeList.start();
     }
 
     /** Selects the nodes to use after a lookup, and releases what was kept for those that are gone. */
@@ -82,81 +82,81 @@ final class CoordinatorTransport {
         if (used.isEmpty()) {
             return found;
         }
-        List<Endpoint> both = Stream.concat(used.stream(), found.stream()).toList();
-        groups.keySet().retainAll(both);
-        connections.retain(both);
-        return cluster.admit(used, found);
+        List<Endpoint> retained = Stream.concat(used.stream(), found.stream()).toList();
+        groups.keySet().retainAll(retained);
+        httpClientCache.retain(retained);
+        return clusterCheck.admit(used, found);
     }
 
-    ClusterCheck cluster() {
-        return cluster;
+    ClusterCheck clusterCheck() {
+        return clusterCheck;
     }
 
     /** Returns the URLs of the current nodes. */
     List<URI> urls() {
-        return list.get().stream().map(Endpoint::url).distinct().toList();
+        return nodeList.get().stream().map(Endpoint::url).distinct().toList();
     }
 
-    /** Returns the node that is {@code turn} places after the preferred one; null if none has been found yet. */
-    private @Nullable Endpoint node(int turn) {
-        List<Endpoint> nodes = list.get();
-        return nodes.isEmpty() ? null : nodes.get((first(nodes) + turn) % nodes.size());
+    /** Returns the node that is {@code nodeOffset} places after the preferred one; null if none has been found yet. */
+    private @Nullable Endpoint node(int nodeOffset) {
+        List<Endpoint> nodes = nodeList.get();
+        return nodes.isEmpty() ? null : nodes.get((preferredIndex(nodes) + nodeOffset) % nodes.size());
     }
 
-    private int first(List<Endpoint> nodes) {
+    private int preferredIndex(List<Endpoint> nodes) {
         Endpoint node = preferred.get();
         return node == null ? 0 : Math.max(0, nodes.indexOf(node));
     }
 
-    private String noNodes() {
+    private String noNodesMessage() {
         return "no coordinator has been found by " + settings.nodes().origin();
     }
 
     private CommitGroups groups(Endpoint node) {
         return groups.computeIfAbsent(
                 node,
-                same -> new CommitGroups(
+                unused -> new CommitGroups(
                         System::nanoTime,
-                        (path, body, timeout) -> attempt(node, commit(path, body, Map.of(), node, timeout)),
-                        threads::later));
+                        (path, body, timeout) -> attempt(node, commitRequest(path, body, Map.of(), node, timeout)),
+                        threads::schedule));
     }
 
     /** Prefers the node with this URL from now on, if it is in the list. */
-    void lead(String url) {
-        if (leaderHint.isNews(url)) {
-            list.get().stream().filter(node -> node.isAt(url)).findFirst().ifPresent(preferred::set);
-            onPreferred.run();
+    void preferLeader(String url) {
+        if (leaderHint.shouldSwitchTo(url)) {
+            nodeList.get().stream().filter(node -> node.hasUrl(url)).findFirst().ifPresent(preferred::set);
+            preferredNodeListener.run();
         }
     }
 
     /** Sets the listener that runs when the coordinators report a new leader, or requests move to another node. */
-    void onPreferred(Runnable listener) {
-        onPreferred = listener;
+    void setPreferredNodeListener(Runnable listener) {
+        preferredNodeListener = listener;
     }
 
     /** Returns the number of nodes, at least one. */
-    int nodes() {
-        return Math.max(1, list.get().size());
+    int nodeCount() {
+        return Math.max(1, nodeList.get().size());
     }
 
     /**
      * Posts to one node, once, on the calling thread.
      *
-     * @param turn 0 for the preferred node, 1 for the next
+     * @param nodeOffset 0 for the preferred node, 1 for the next
      */
-    BlockingConnections.Response sendOnce(int turn, String path, byte[] body, Duration timeout) throws IOException {
-        String refusal = cluster.refusal();
+    BlockingConnections.Response sendOnce(int nodeOffset, String path, byte[] body, Duration timeout) throws IOException {
+        String refusal = clusterCheck.refusal();
         if (refusal != null) {
             throw new IOException(refusal);
         }
-        Endpoint node = node(turn);
+        Endpoint node = node(nodeOffset);
         if (node == null) {
-            throw new IOException(noNodes());
+            throw new IOException(noNodesMessage());
         }
         BlockingConnections.Response response =
                 blocking.post(node, request("POST", path, "", node, timeout), body, timeout);
         if (response.leader() != null) {
-            lead(response.leader());
+            preferLeader(response.leader());
         }
         return response;
     }
@@ -167,18 +167,18 @@ final class CoordinatorTransport {
     }
 
     RequestResult send(String method, String path, @Nullable String body, Duration budget) {
-        return send((node, timeout) -> attempt(node, request(method, path, body, node, timeout)), Budget.of(budget));
+        return send((node, timeout) -> attempt(node, request(method, path, body, node, timeout)), RequestBudget.of(budget));
     }
 
     /** Posts a request with additional headers. */
-    RequestResult post(String path, String body, Map<String, String> headers, Budget budget) {
+    RequestResult post(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
         return send(
-                (node, timeout) -> attempt(node, with(headers, request("POST", path, body, node, timeout))), budget);
+                (node, timeout) -> attempt(node, withHeaders(headers, request("POST", path, body, node, timeout))), requestBudget);
     }
 
     /** Posts a commit that needs a voting round first. */
-    RequestResult commit(String path, String body, Map<String, String> headers, Budget budget) {
-        return send((node, timeout) -> attempt(node, commit(path, body, headers, node, timeout)), budget);
+    RequestResult commit(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
+        return send((node, timeout) -> attempt(node, commitRequest(path, body, headers, node, timeout)), requestBudget);
     }
 
     /**
@@ -187,93 +187,93 @@ final class CoordinatorTransport {
      * @param await false if the caller commits all branches itself and needs only the decision
      */
     RequestResult commit(
-            GroupedCommit commit, String path, String body, Map<String, String> headers, Budget budget, boolean await) {
+            GroupedCommit commit, String path, String body, Map<String, String> headers, RequestBudget requestBudget, boolean await) {
         return send(
                 (node, timeout) -> groups(node)
-                        .ask(
+                        .submit(
                                 commit,
-                                new CommitGroups.Alone(
+                                new CommitGroups.SingleRequest(
                                         body.length(),
                                         timeout,
                                         () -> attempt(
                                                 node,
                                                 await
-                                                        ? commit(path, body, headers, node, timeout)
-                                                        : with(headers, request("POST", path, body, node, timeout))))),
-                budget);
+                                                        ? commitRequest(path, body, headers, node, timeout)
+                                                        : withHeaders(headers, request("POST", path, body, node, timeout))))),
+                requestBudget);
     }
 
     /**
      * Posts an already decided commit once, and returns any response. The request is not hedged, because a node that
      * waits for branches is expected to be slow.
      *
-     * @param turn 0 for the preferred node, 1 for the next
+     * @param nodeOffset 0 for the preferred node, 1 for the next
      * @throws InterruptedException if the thread was interrupted
      */
-    RequestResult awaitBranches(int turn, String path, String body, Duration limit) throws InterruptedException {
-        return sendAndWait(turn, "POST", path, AWAITING, body, limit);
+    RequestResult awaitBranches(int nodeOffset, String path, String body, Duration limit) throws InterruptedException {
+        return sendAndWait(nodeOffset, "POST", path, AWAIT_HEADERS, body, limit);
     }
 
     /** Sends a request that may take long to one node, once. An interrupt closes its connection. */
     RequestResult sendAndWait(
-            int turn, String method, String path, Map<String, String> headers, String body, Duration limit)
+            int nodeOffset, String method, String path, Map<String, String> headers, String body, Duration limit)
             throws InterruptedException {
-        Endpoint node = node(turn);
+        Endpoint node = node(nodeOffset);
         if (node == null) {
-            return new RequestResult.NotDelivered(noNodes());
+            return new RequestResult.NotDelivered(noNodesMessage());
         }
-        CompletableFuture<RequestResult> answer =
-                attempt(node, with(headers, request(method, path, body, node, limit)));
+        CompletableFuture<RequestResult> response =
+                attempt(node, withHeaders(headers, request(method, path, body, node, limit)));
         try {
-            return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return new RequestResult.Lost("stopped waiting for the response: " + e);
         } finally {
-            answer.cancel(true);
+            response.cancel(true);
         }
     }
 
     /** Builds a commit request that also waits for the branches, unless the response might then exceed the timeout. */
-    private HttpRequest commit(String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
-        HttpRequest request = with(headers, request("POST", path, body, node, timeout));
-        return settings.awaitsCompletion() && timeout.compareTo(ENOUGH) > 0 ? with(AWAITING, request) : request;
+    private HttpRequest commitRequest(String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
+        HttpRequest request = withHeaders(headers, request("POST", path, body, node, timeout));
+        return settings.awaitsCompletion() && timeout.compareTo(MIN_AWAIT_TIMEOUT) > 0 ? withHeaders(AWAIT_HEADERS, request) : request;
     }
 
-    private static HttpRequest with(Map<String, String> headers, HttpRequest request) {
+    private static HttpRequest withHeaders(Map<String, String> headers, HttpRequest request) {
         if (headers.isEmpty()) {
             return request;
         }
-        HttpRequest.Builder more = HttpRequest.newBuilder(request, (name, value) -> true);
-        headers.forEach(more::setHeader);
-        return more.build();
+        HttpRequest.Builder builder = HttpRequest.newBuilder(request, (name, value) -> true);
+        headers.forEach(builder::setHeader);
+        return builder.build();
     }
 
-    /** Posts {@code body}, or {@code bodyForOlder} to nodes of an older version that reject it. */
-    RequestResult sendEither(String path, String body, String bodyForOlder, Duration budget) {
+    /** Posts {@code body}, or {@code legacyBody} to nodes of an older version that reject it. */
+    RequestResult sendWithFallback(String path, String body, String legacyBody, Duration budget) {
         return send(
                 (node, timeout) -> {
-                    Supplier<CompletableFuture<RequestResult>> plainly =
-                            () -> attempt(node, request("POST", path, bodyForOlder, node, timeout));
-                    return older.contains(node)
-                            ? plainly.get()
-                            : older.ask(node, attempt(node, request("POST", path, body, node, timeout)), plainly);
+                    Supplier<CompletableFuture<RequestResult>> fallback =
+                            () -> attempt(node, request("POST", path, legacyBody, node, timeout));
+                    return legacyNodes.contains(node)
+                            ? fallback.get()
+                            : legacyNodes.withFallback(node, attempt(node, request("POST", path, body, node, timeout)), fallback);
                 },
-                Budget.of(budget));
+                RequestBudget.of(budget));
     }
 
     private interface Attempt {
-        CompletableFuture<RequestResult> at(Endpoint node, Duration timeout);
+        CompletableFuture<RequestResult> sendTo(Endpoint node, Duration timeout);
     }
 
-    private RequestResult send(Attempt attempt, Budget budget) {
-        List<Endpoint> nodes = list.get();
+    private RequestResult send(Attempt attempt, RequestBudget requestBudget) {
+        List<Endpoint> nodes = nodeList.get();
         int count = Math.max(1, nodes.size());
-        int first = first(nodes);
-        return new Exchange(new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, budget).run();
+        int first = preferredIndex(nodes);
+        return new RequestRunner(new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, requestBudget).run();
     }
 
     /** Maps the positions in one request's plan to the nodes that are current at each attempt. */
-    private final class Rotation implements Nodes {
+    private final class Rotation implements NodeSender {
 
         private final Attempt attempt;
         private final @Nullable Endpoint[] tried;
@@ -286,14 +286,14 @@ final class CoordinatorTransport {
         }
 
         @Override
-        public CompletableFuture<RequestResult> ask(int position, Duration timeout) {
-            List<Endpoint> nodes = list.get();
+        public CompletableFuture<RequestResult> send(int position, Duration timeout) {
+            List<Endpoint> nodes = nodeList.get();
             if (nodes.isEmpty()) {
-                return CompletableFuture.completedFuture(new RequestResult.NotDelivered(noNodes()));
+                return CompletableFuture.completedFuture(new RequestResult.NotDelivered(noNodesMessage()));
             }
             Endpoint node = nodes.get(next++ % nodes.size());
             tried[position] = node;
-            return attempt.at(node, timeout);
+            return attempt.sendTo(node, timeout);
         }
 
         @Override
@@ -304,7 +304,7 @@ final class CoordinatorTransport {
             Endpoint before = preferred.get();
             Endpoint after = tried[to] == null ? node(1) : tried[to];
             if (Objects.equals(node(0), tried[from]) && preferred.compareAndSet(before, after)) {
-                onPreferred.run();
+                preferredNodeListener.run();
             }
         }
     }
@@ -312,7 +312,7 @@ final class CoordinatorTransport {
     private HttpRequest request(String method, String path, @Nullable String body, Endpoint node, Duration timeout) {
         HttpRequest.Builder request = HttpRequest.newBuilder(node.uri(path))
                 .timeout(timeout)
-                .header("User-Agent", AGENT)
+                .header("User-Agent", USER_AGENT)
                 .header("Accept", "application/json, application/problem+json");
         if (settings.token() != null) {
             request.header("Authorization", "Bearer " + settings.token().get());
@@ -326,28 +326,28 @@ final class CoordinatorTransport {
     }
 
     private CompletableFuture<RequestResult> attempt(Endpoint node, HttpRequest request) {
-        String refusal = cluster.refusal();
+        String refusal = clusterCheck.refusal();
         return refusal == null
                 ? exchange(node, request)
                 : CompletableFuture.completedFuture(new RequestResult.NotDelivered(refusal));
     }
 
     private CompletableFuture<RequestResult> exchange(Endpoint node, HttpRequest request) {
-        HttpClient client = connections.client(node);
+        HttpClient client = httpClientCache.client(node);
         // The future of sendAsync completes in the common pool, regardless of the client's executor.
         CompletableFuture<HttpResponse<String>> call =
                 threads.call(() -> client.send(request, headers -> new BoundedBody()));
         CompletableFuture<RequestResult> reply = call.handle(
-                (response, failure) -> failure == null ? read(request, response) : lost(request, unwrapped(failure)));
+                (response, failure) -> failure == null ? read(request, response) : failureResult(request, unwrap(failure)));
         // A response that cannot be read, for any reason, counts as lost.
-        reply = reply.exceptionally(failure -> lost(request, unwrapped(failure)));
+        reply = reply.exceptionally(failure -> failureResult(request, unwrap(failure)));
         // Canceling the reply cancels the HTTP call.
-        var unused = reply.whenComplete((answer, failure) -> call.cancel(true));
+        var unused = reply.whenComplete((result, failure) -> call.cancel(true));
         return reply;
     }
 
     private RequestResult read(HttpRequest request, HttpResponse<String> response) {
-        response.headers().firstValue(LeaderHeader.NAME).ifPresent(this::lead);
+        response.headers().firstValue(LeaderHeader.NAME).ifPresent(this::preferLeader);
         return RequestResult.of(
                 response.statusCode(),
                 ProblemBody.typeOf(response),
@@ -365,7 +365,7 @@ final class CoordinatorTransport {
                 .orElse(Duration.ZERO);
     }
 
-    private static RequestResult lost(HttpRequest request, Throwable failure) {
+    private static RequestResult failureResult(HttpRequest request, Throwable failure) {
         if (failure instanceof SSLHandshakeException) {
             // A server that did not complete the handshake has not read the request.
             return new RequestResult.NotDelivered("no TLS connection to " + request.uri() + ": "
@@ -376,7 +376,7 @@ final class CoordinatorTransport {
                 : new RequestResult.Lost("no response from " + request.uri() + ": " + failure);
     }
 
-    private static Throwable unwrapped(Throwable failure) {
+    private static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

@@ -30,20 +30,20 @@ final class DecisionClient {
             TransactionId transaction,
             List<BranchRequest> branches,
             Map<String, String> headers,
-            Budget budget,
+            RequestBudget requestBudget,
             boolean await) {
         boolean needsVotes = branches.stream().anyMatch(branch -> branch.vote() == null);
-        Duration voting = needsVotes ? budget.voting() : null;
+        Duration voting = needsVotes ? requestBudget.votingTimeout() : null;
         String body = json.write(new CommitRequest(voting, branches, "decision"));
         String path = path(transaction, "commit");
         RequestResult reply = needsVotes
-                ? transport.commit(path, body, headers, budget)
+                ? transport.commit(path, body, headers, requestBudget)
                 : transport.commit(
                         new GroupedCommit(transaction.value(), branches, headers.get(TraceParent.NAME)),
                         path,
                         body,
                         headers,
-                        budget,
+                        requestBudget,
                         await);
         return rejectsInstanceField(reply, branches)
                 ? new CommitReply.NothingDecided(
@@ -60,14 +60,14 @@ final class DecisionClient {
             Map<String, String> headers,
             Duration budget) {
         String body = json.write(new AbortRequest(reason, branches));
-        RequestResult reply = transport.post(path(transaction, "abort"), body, headers, Budget.of(budget));
+        RequestResult reply = transport.post(path(transaction, "abort"), body, headers, RequestBudget.of(budget));
         if (rejectsInstanceField(reply, branches)) {
             String legacyBody = json.write(new AbortRequest(
                     reason,
                     branches.stream().map(DecisionClient::withoutInstance).toList()));
-            reply = transport.post(path(transaction, "abort"), legacyBody, headers, Budget.of(budget));
+            reply = transport.post(path(transaction, "abort"), legacyBody, headers, RequestBudget.of(budget));
         } else if (!branches.isEmpty()
-                && reply instanceof RequestResult.Answered response
+                && reply instanceof RequestResult.Responded response
                 && response.status() == TOO_LARGE) {
             // The list and the enlisted branches exceed the limit together. Recovery rolls back the listed ones.
             return abort(transaction, reason, List.of(), headers, budget);
@@ -77,7 +77,7 @@ final class DecisionClient {
 
     /** Coordinator versions that predate {@code prepare=on-request} reject the {@code instance} field. */
     private static boolean rejectsInstanceField(RequestResult reply, List<BranchRequest> branches) {
-        return reply instanceof RequestResult.Answered response
+        return reply instanceof RequestResult.Responded response
                 && response.status() == BAD_REQUEST
                 && response.body().contains("instance")
                 && branches.stream().anyMatch(branch -> branch.instance() != null);

@@ -18,13 +18,13 @@ record Endpoint(URI url, @Nullable InetAddress address) {
         return new Endpoint(URI.create(url.toString().replaceFirst("/$", "")), null);
     }
 
-    boolean secure() {
+    boolean isSecure() {
         return "https".equals(url.getScheme());
     }
 
     /** Returns the URI of a request. */
     URI uri(String path) {
-        return URI.create((secure() ? withAddress() : url.toString()) + path);
+        return URI.create((isSecure() ? withAddress() : url.toString()) + path);
     }
 
     /**
@@ -32,8 +32,8 @@ record Endpoint(URI url, @Nullable InetAddress address) {
      * and keep the Host header, and every HTTP/1.1 server accepts such requests.
      */
     @Nullable
-    InetSocketAddress via() {
-        return address == null || secure()
+    InetSocketAddress proxyAddress() {
+        return address == null || isSecure()
                 ? null
                 : new InetSocketAddress(address, url.getPort() < 0 ? 80 : url.getPort());
     }
@@ -41,11 +41,11 @@ record Endpoint(URI url, @Nullable InetAddress address) {
     /** Returns the name that the certificate is checked against if the request URI has an address instead, or null. */
     @Nullable
     String serverName() {
-        return address != null && secure() ? url.getHost().replaceFirst("\\.$", "") : null;
+        return address != null && isSecure() ? url.getHost().replaceFirst("\\.$", "") : null;
     }
 
     /** Whether a node that announces this URL is this one. */
-    boolean isAt(String announced) {
+    boolean hasUrl(String announced) {
         String base = announced.replaceFirst("/$", "");
         return base.equals(withAddress());
     }

@@ -9,24 +9,24 @@ import java.util.function.LongSupplier;
  */
 final class LeaderHint {
 
-    private static final long AGAIN = TimeUnit.MINUTES.toNanos(1);
+    private static final long RETRY_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier nanos;
     private String leader = "";
-    private long since;
+    private long switchedAt;
 
     LeaderHint(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
     /** Returns whether the reported leader should be tried first from now on. */
-    synchronized boolean isNews(String named) {
+    synchronized boolean shouldSwitchTo(String reportedLeader) {
         long now = nanos.getAsLong();
-        if (named.isEmpty() || (named.equals(leader) && now - since < AGAIN)) {
+        if (reportedLeader.isEmpty() || (reportedLeader.equals(leader) && now - switchedAt < RETRY_INTERVAL_NANOS)) {
             return false;
         }
-        leader = named;
-        since = now;
+        leader = reportedLeader;
+        switchedAt = now;
         return true;
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.client;
 
-import dev.concordat.participant.internal.request.DecisionAnswer;
+import dev.concordat.participant.internal.request.DecisionResponse;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
@@ -31,7 +31,7 @@ final class LeaseClient {
     LeaseReply renew(
             String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
         RequestResult reply = transport.send("PUT", path(participant, instance), json.write(lease), budget);
-        if (!(reply instanceof RequestResult.Answered response)) {
+        if (!(reply instanceof RequestResult.Responded response)) {
             return LeaseReply.failed(reply.toString(), LeaseReply.Kind.UNREACHABLE);
         }
         if (response.status() != OK) {
@@ -39,7 +39,7 @@ final class LeaseClient {
         }
         JsonValue body = ResponseBodies.tree(response.body());
         // Prefer the leader: any node can serve a request, but the leader does not have to forward it.
-        transport.lead(body.path("leader").asString(""));
+        transport.preferLeader(body.path("leader").asString(""));
         String clusterMismatch = clusterMismatch(cluster, body.path("cluster").asString(cluster));
         Duration closedFor = duration(body.path("closedFor").asString(""));
         return clusterMismatch == null && body.hasNonNull("channel")
@@ -47,7 +47,7 @@ final class LeaseClient {
                 : new LeaseReply(clusterMismatch, closedFor);
     }
 
-    private static LeaseReply refusal(DecisionAnswer problem) {
+    private static LeaseReply refusal(DecisionResponse problem) {
         String slug = ProblemType.slugOf(problem.type());
         String text = problem.status() + " " + slug + ": " + problem.detail();
         return switch (slug) {

@@ -76,19 +76,19 @@ public final class LockClient {
 
     /** Acquires a timed lock. */
     public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
-        return at(name, path -> put(path, maxWait, left -> new TimedLockRequest(holder, ttl, null, left)));
+        return sendForLock(name, path -> put(path, maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
     }
 
     /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
     public Reply renew(LockName name, String holder, Duration ttl, long token) {
-        return at(
+        return sendForLock(
                 name,
                 path -> sendUninterruptibly("PUT", path, json.write(new TimedLockRequest(holder, ttl, token, null))));
     }
 
     /** Releases a timed lock. */
     public Reply release(LockName name, long token) {
-        return at(
+        return sendForLock(
                 name,
                 path -> sendUninterruptibly(
                         "DELETE", path + (path.contains("?") ? "&" : "?") + "token=" + token, null));
@@ -96,7 +96,7 @@ public final class LockClient {
 
     /** Reads a lock. */
     public Reply find(LockName name) {
-        return at(name, path -> reply(transport.send("GET", path, null, BUDGET)));
+        return sendForLock(name, path -> reply(transport.send("GET", path, null, BUDGET)));
     }
 
     @FunctionalInterface
@@ -105,7 +105,7 @@ public final class LockClient {
     }
 
     /** Sends the name in the query if a proxy could alter it in the path. Older coordinators accept only the path. */
-    private static <E extends Exception> Reply at(LockName name, Request<E> request) throws E {
+    private static <E extends Exception> Reply sendForLock(LockName name, Request<E> request) throws E {
         if (UNSAFE_IN_PATH.matcher(name.value()).find()) {
             Reply reply = request.sendTo("/v1/lock?name=" + URLEncoder.encode(name.value(), StandardCharsets.UTF_8));
             if (!reply.problem().equals("not-found")) {
@@ -120,7 +120,7 @@ public final class LockClient {
         boolean interrupted = Thread.interrupted();
         try {
             RequestResult result = transport.send(method, path, body, BUDGET);
-            while (!(result instanceof RequestResult.Answered) && Thread.interrupted()) {
+            while (!(result instanceof RequestResult.Responded) && Thread.interrupted()) {
                 interrupted = true;
                 result = transport.send(method, path, body, BUDGET);
             }
@@ -142,13 +142,13 @@ public final class LockClient {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        long end = System.nanoTime() + maxWait.toNanos();
-        for (int turn = 0; ; turn++) {
-            Duration left = Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
-            String body = json.write(request.apply(left.isZero() ? null : left));
-            RequestResult result = transport.sendAndWait(turn, "PUT", path, Map.of(), body, left.plus(BUDGET));
-            boolean triedEnough = turn >= transport.nodes() - 1 && System.nanoTime() - end > BUDGET.toNanos();
-            if (result instanceof RequestResult.Answered || triedEnough) {
+        long deadline = System.nanoTime() + maxWait.toNanos();
+        for (int nodeOffset = 0; ; nodeOffset++) {
+            Duration remaining = Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+            String body = json.write(request.apply(remaining.isZero() ? null : remaining));
+            RequestResult result = transport.sendAndWait(nodeOffset, "PUT", path, Map.of(), body, remaining.plus(BUDGET));
+            boolean exhausted = nodeOffset >= transport.nodeCount() - 1 && System.nanoTime() - deadline > BUDGET.toNanos();
+            if (result instanceof RequestResult.Responded || exhausted) {
                 return reply(result);
             }
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
@@ -156,13 +156,13 @@ public final class LockClient {
     }
 
     private Reply reply(RequestResult result) {
-        if (!(result instanceof RequestResult.Answered answered)) {
+        if (!(result instanceof RequestResult.Responded response)) {
             return new Reply(Reply.NO_RESPONSE, "", result.toString(), 0, "");
         }
         try {
-            JsonValue body = answered.body().isBlank() ? JsonValue.MISSING : json.tree(answered.body());
+            JsonValue body = response.body().isBlank() ? JsonValue.MISSING : json.tree(response.body());
             return new Reply(
-                    answered.status() < 300
+                    response.status() < 300
                             ? ""
                             : ProblemType.slugOf(body.path("type").asString("")),
                     body.path("reason").asString(""),
@@ -181,11 +181,11 @@ public final class LockClient {
      */
     public Optional<WaitsResponse> report(WaitsRequest report) {
         RequestResult result = transport.send("POST", WaitsRequest.PATH, json.write(report), REPORT_BUDGET);
-        if (!(result instanceof RequestResult.Answered answered)) {
+        if (!(result instanceof RequestResult.Responded response)) {
             return Optional.of(new WaitsResponse(List.of(), List.of(), WaitsRequest.NO_RECEIPT));
         }
-        return answered.status() == 200
-                ? Optional.of(json.read(answered.body(), WaitsResponse.class))
+        return response.status() == 200
+                ? Optional.of(json.read(response.body(), WaitsResponse.class))
                 : Optional.empty();
     }
 }

@@ -33,7 +33,7 @@ final class NodeList {
     private final AtomicBoolean idle = new AtomicBoolean();
 
     private volatile List<Endpoint> nodes;
-    private volatile long refreshed;
+    private volatile long refreshedAt;
 
     /**
      * Creates a list of the configured URLs.
@@ -59,7 +59,7 @@ final class NodeList {
 
     /** Returns the nodes; empty if none has been found yet. Never blocks. */
     List<Endpoint> get() {
-        if (idle.get() && nanos.getAsLong() - refreshed >= INTERVAL.toNanos() && idle.compareAndSet(true, false)) {
+        if (idle.get() && nanos.getAsLong() - refreshedAt >= INTERVAL.toNanos() && idle.compareAndSet(true, false)) {
             var unused = refresh(nodes);
         }
         return nodes;
@@ -70,7 +70,7 @@ final class NodeList {
             if (failure != null) {
                 LOG.warn("Could not refresh the list of coordinators", failure);
             }
-            refreshed = nanos.getAsLong();
+            refreshedAt = nanos.getAsLong();
             idle.set(true);
             return failure == null && changed;
         });

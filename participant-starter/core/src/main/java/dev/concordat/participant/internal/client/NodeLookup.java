@@ -37,7 +37,7 @@ final class NodeLookup {
 
     /** Whether the result can ever differ from the configured URLs. */
     boolean isDynamic() {
-        return source.registry() != null || source.urls().stream().anyMatch(NodeLookup::hasName);
+        return source.registry() != null || source.urls().stream().anyMatch(NodeLookup::hasHostName);
     }
 
     List<Endpoint> find() {
@@ -76,33 +76,33 @@ final class NodeLookup {
     }
 
     private List<Endpoint> resolve(URI url) {
-        Endpoint named = Endpoint.of(url);
-        if (!hasName(url) || isProxied(url)) {
-            return List.of(named);
+        Endpoint hostEndpoint = Endpoint.of(url);
+        if (!hasHostName(url) || isProxied(url)) {
+            return List.of(hostEndpoint);
         }
         try {
-            return perAddress(named, dns.resolve(url.getHost()));
+            return perAddress(hostEndpoint, dns.resolve(url.getHost()));
         } catch (UnknownHostException e) {
             LOG.debug("Could not resolve the name of a coordinator, url={}", url, e);
-            return resolved.getOrDefault(url, List.of(named));
+            return resolved.getOrDefault(url, List.of(hostEndpoint));
         }
     }
 
     /** Uses only the JVM's preferred address family, so that a dual-stack host is one node. */
-    private static List<Endpoint> perAddress(Endpoint named, InetAddress[] addresses) {
+    private static List<Endpoint> perAddress(Endpoint hostEndpoint, InetAddress[] addresses) {
         List<Endpoint> nodes = Stream.of(addresses)
                 .filter(address -> address.getAddress().length == addresses[0].getAddress().length)
                 .sorted(Comparator.comparing(InetAddress::getHostAddress))
-                .map(address -> new Endpoint(named.url(), address))
+                .map(address -> new Endpoint(hostEndpoint.url(), address))
                 .toList();
         if (nodes.size() < 2) {
-            return List.of(named);
+            return List.of(hostEndpoint);
         }
         // An HTTPS request to an address has that address as its Host header, which a load balancer may not route.
-        return named.secure() ? Stream.concat(Stream.of(named), nodes.stream()).toList() : nodes;
+        return hostEndpoint.isSecure() ? Stream.concat(Stream.of(hostEndpoint), nodes.stream()).toList() : nodes;
     }
 
-    private static boolean hasName(URI url) {
+    private static boolean hasHostName(URI url) {
         return url.getHost() != null && AddressRange.literal(url.getHost()) == null;
     }
 

@@ -73,13 +73,13 @@ record NodeView(
         return contradictsLogOf(later) ? Optional.of("they have different logs") : Optional.empty();
     }
 
-    private boolean leads() {
+    private boolean isLeader() {
         return node.equals(leader);
     }
 
     /** A leader always has the current membership. */
     private boolean excludes(NodeView other) {
-        return leads() && !members.containsKey(other.leader);
+        return isLeader() && !members.containsKey(other.leader);
     }
 
     /** With a shared leader, different URLs may come from a follower that is still catching up. */
@@ -101,6 +101,6 @@ record NodeView(
 
     /** In Raft a node's term never decreases, and a leader has every entry that was committed in its term or before. */
     private boolean contradictsLogOf(NodeView later) {
-        return later.term < term ? node.equals(later.node) : later.leads() && later.lastIndex < commitIndex;
+        return later.term < term ? node.equals(later.node) : later.isLeader() && later.lastIndex < commitIndex;
     }
 }

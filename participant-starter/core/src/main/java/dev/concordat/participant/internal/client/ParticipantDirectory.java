@@ -25,14 +25,14 @@ final class ParticipantDirectory {
                 .orElseGet(Map::of);
     }
 
-    Optional<Backlog> backlog(ParticipantName participant, Duration budget) {
+    Optional<ParticipantBacklog> backlog(ParticipantName participant, Duration budget) {
         return findParticipant(participant, budget)
-                .map(entry -> new Backlog(
+                .map(entry -> new ParticipantBacklog(
                         entry.path("inDoubt").asInt(0), instances(entry).keySet()));
     }
 
     private Optional<JsonValue> findParticipant(ParticipantName participant, Duration budget) {
-        return transport.send("GET", "/v1/participants", null, budget) instanceof RequestResult.Answered response
+        return transport.send("GET", "/v1/participants", null, budget) instanceof RequestResult.Responded response
                         && response.status() == OK
                 ? ResponseBodies.tree(response.body())
                         .path("participants")

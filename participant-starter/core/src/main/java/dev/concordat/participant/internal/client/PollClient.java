@@ -17,7 +17,7 @@ public final class PollClient {
     /** Added to the timeout of a poll before its connection counts as dead. */
     private static final Duration MARGIN = Duration.ofSeconds(3);
 
-    private static final int MAX_SHOWN = 300;
+    private static final int MAX_ERROR_LENGTH = 300;
 
     private final CoordinatorTransport transport;
     private final AtomicInteger skipped = new AtomicInteger();
@@ -29,7 +29,7 @@ public final class PollClient {
 
     /** Runs the listener when another node leads or is preferred; polls that are open elsewhere may then never return. */
     public void onNewLeader(Runnable listener) {
-        transport.onPreferred(() -> {
+        transport.setPreferredNodeListener(() -> {
             skipped.set(0);
             listener.run();
         });
@@ -41,8 +41,8 @@ public final class PollClient {
     }
 
     /** Returns the number of coordinators. */
-    public int nodes() {
-        return transport.nodes();
+    public int nodeCount() {
+        return transport.nodeCount();
     }
 
     /**
@@ -54,26 +54,26 @@ public final class PollClient {
         // A probe suspects the usual path, so it tries the other nodes in turn. Later polls use its node if it finds an
         // order.
         boolean probe = Boolean.TRUE.equals(request.idle());
-        int turn = probe
-                ? Math.floorMod(skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodes() - 1), nodes())
+        int nodeOffset = probe
+                ? Math.floorMod(skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodeCount() - 1), nodeCount())
                 : skipped.get();
         try {
             Duration limit =
                     Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
             BlockingConnections.Response response =
-                    transport.sendOnce(turn, PollRequest.PATH, Json.wire().writeBytes(request), limit);
+                    transport.sendOnce(nodeOffset, PollRequest.PATH, Json.wire().writeBytes(request), limit);
             if (response.status() != 200) {
                 String line = response.body().replaceAll("\\s+", " ");
                 throw new IOException(
-                        "status " + response.status() + " " + line.substring(0, Math.min(line.length(), MAX_SHOWN)));
+                        "status " + response.status() + " " + line.substring(0, Math.min(line.length(), MAX_ERROR_LENGTH)));
             }
             PollResponse polled = Json.wire().read(response.body(), PollResponse.class);
             if (probe && polled.order() != null) {
-                skipped.set(turn);
+                skipped.set(nodeOffset);
             }
             return polled;
         } catch (IOException | RuntimeException e) {
-            skipped.compareAndSet(turn, (turn + 1) % nodes());
+            skipped.compareAndSet(nodeOffset, (nodeOffset + 1) % nodeCount());
             throw e instanceof IOException failed ? failed : new IOException("the response to a poll is not usable", e);
         }
     }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.client;
 
-import dev.concordat.participant.internal.request.DecisionAnswer;
+import dev.concordat.participant.internal.request.DecisionResponse;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
@@ -17,9 +17,9 @@ final class ResponseBodies {
 
     private ResponseBodies() {}
 
-    static DecisionAnswer decision(RequestResult.Answered response) {
+    static DecisionResponse decision(RequestResult.Responded response) {
         JsonValue body = tree(response.body());
-        return new DecisionAnswer(
+        return new DecisionResponse(
                 response.status(),
                 body.path("type").asString(""),
                 body.path("status").asString(""),

@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.settings.CoordinatorBundle;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.internal.settings.TokenFile;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import dev.concordat.protocol.internal.discovery.ServiceEntry;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -21,10 +21,10 @@ import org.springframework.boot.ssl.SslBundles;
 /**
  * Creates the client of a coordinator cluster from its properties.
  *
- * @param usual the default cluster's properties
+ * @param defaults the default cluster's properties
  */
 public record ClientFactory(
-        Entry usual,
+        Entry defaults,
         Timing timing,
         NodeSources sources,
         ObjectProvider<SslBundles> bundles,
@@ -35,32 +35,32 @@ public record ClientFactory(
             Duration connectTimeout, Duration requestTimeout, Duration hedgeAfter, boolean awaitsCompletion) {}
 
     boolean hasService() {
-        return usual.service() != null && !usual.service().isBlank();
+        return defaults.service() != null && !defaults.service().isBlank();
     }
 
     private List<String> allowedHosts(Entry entry) {
         return Objects.requireNonNullElse(
-                entry.allowedHosts(), Objects.requireNonNullElse(usual.allowedHosts(), List.of()));
+                entry.allowedHosts(), Objects.requireNonNullElse(defaults.allowedHosts(), List.of()));
     }
 
     /** Returns the entries of the default service that may be used. Blocks, and throws if the registry is unreachable. */
     List<ServiceEntry> trustedEntries() {
         return sources.trustedEntries(
                 ClustersProperties.PREFIX,
-                String.valueOf(usual.service()).strip(),
-                allowedHosts(usual),
-                usual.sslBundle());
+                String.valueOf(defaults.service()).strip(),
+                allowedHosts(defaults),
+                defaults.sslBundle());
     }
 
     public CoordinatorClient createDefault(String id) {
-        if (!usual.hasNodes()) {
+        if (!defaults.hasNodes()) {
             throw new InvalidSettingException(
                     "No coordinator is configured, so global transactions cannot be committed.",
                     "Set concordat.coordinator.urls to the URLs of the coordinators, such"
                             + " as http://127.0.0.1:8700, or set concordat.enabled=false, which"
                             + " turns global transactions off and gives up atomicity.");
         }
-        return create(ClustersProperties.PREFIX, id, usual);
+        return create(ClustersProperties.PREFIX, id, defaults);
     }
 
     /**
@@ -71,14 +71,14 @@ public record ClientFactory(
     CoordinatorClient create(String prefix, String id, Entry entry) {
 
         String bundle = entry.sslBundle() == null
-                ? usual.sslBundle()
+                ? defaults.sslBundle()
                 : entry.sslBundle().strip();
         CoordinatorSettings settings = new CoordinatorSettings(
                 sources.of(
                         prefix,
                         id,
                         entry.urls(),
-                        entry.hasNodes() ? entry.service() : usual.service(),
+                        entry.hasNodes() ? entry.service() : defaults.service(),
                         allowedHosts(entry),
                         bundle),
                 token(prefix, entry),
@@ -103,10 +103,10 @@ public record ClientFactory(
         String token = entry.token();
         String file = entry.tokenFile();
         return token == null && file == null
-                ? TokenFile.shown(usual.token(), usual.tokenFile())
-                : TokenFile.shown(
+                ? TokenFile.clientToken(defaults.token(), defaults.tokenFile())
+                : TokenFile.clientToken(
                         prefix + ".token",
-                        token == null ? null : TypedText.trim(token),
-                        file == null ? null : TypedText.path(file));
+                        token == null ? null : UserInput.trim(token),
+                        file == null ? null : UserInput.path(file));
     }
 }

@@ -18,14 +18,14 @@ public final class Cluster {
     private static final Duration CHECK_BUDGET = Duration.ofMillis(1_500);
 
     /** A cluster that responds to checks may still reject commits, for example when it is overloaded. */
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
+    private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(2);
 
     private final String id;
     private final boolean isDefault;
     private final SingletonSupplier<CoordinatorClient> client;
-    private volatile Share share = Share.DEFAULT;
+    private volatile ClusterShare clusterShare = ClusterShare.DEFAULT;
     private volatile Status status = Status.UNCHECKED;
-    private volatile long failedAt = System.nanoTime() - AFTER_FAILURE.toNanos();
+    private volatile long failedAt = System.nanoTime() - FAILURE_BACKOFF.toNanos();
 
     private enum Status {
         /** It has never responded. */
@@ -51,14 +51,14 @@ public final class Cluster {
         return client.obtain();
     }
 
-    /** Returns this cluster as the owner of transactions; {@code named} is whether their headers name it. */
-    public OwningCluster owner(boolean named) {
-        return new OwningCluster(id, isDefault, named);
+    /** Returns this cluster as the owner of transactions; {@code namedInHeaders} is whether their headers name it. */
+    public OwningCluster asOwner(boolean namedInHeaders) {
+        return new OwningCluster(id, isDefault, namedInHeaders);
     }
 
     /** Whether this cluster decides the branch. */
     public boolean owns(BranchKey branch) {
-        return owner(true).owns(branch);
+        return asOwner(true).owns(branch);
     }
 
     /**
@@ -66,12 +66,12 @@ public final class Cluster {
      * transaction. The default cluster counts as confirmed until a check shows otherwise.
      */
     public boolean isConfirmed() {
-        Status now = status;
-        return now != Status.MISCONFIGURED && (isDefault || now != Status.UNCHECKED);
+        Status current = status;
+        return current != Status.MISCONFIGURED && (isDefault || current != Status.UNCHECKED);
     }
 
     /** Records that a request for a decision failed, so that new transactions go elsewhere for a while. */
-    public void failed() {
+    public void recordFailure() {
         failedAt = System.nanoTime();
     }
 
@@ -80,62 +80,62 @@ public final class Cluster {
     }
 
     boolean isAvailable() {
-        return status == Status.AVAILABLE && System.nanoTime() - failedAt >= AFTER_FAILURE.toNanos();
+        return status == Status.AVAILABLE && System.nanoTime() - failedAt >= FAILURE_BACKOFF.toNanos();
     }
 
-    Share share() {
-        return share;
+    ClusterShare share() {
+        return clusterShare;
     }
 
-    void setShare(Share changed) {
-        if (!changed.equals(share)) {
+    void setShare(ClusterShare newShare) {
+        if (!newShare.equals(clusterShare)) {
             LOG.info(
                     "Set the share of a coordinator cluster, cluster={}, weight={}, draining={}",
                     id,
-                    changed.weight(),
-                    changed.draining());
+                    newShare.weight(),
+                    newShare.draining());
         }
-        share = changed;
+        clusterShare = newShare;
     }
 
     /** Requests the cluster's state. Blocks, and is called by one thread at a time. */
     void check() {
-        Status before = status;
+        Status previous = status;
         ClusterState state = client().state(CHECK_BUDGET).orElse(null);
         if (state == null) {
-            status = before == Status.AVAILABLE ? Status.UNAVAILABLE : before;
+            status = previous == Status.AVAILABLE ? Status.UNAVAILABLE : previous;
         } else if (state.id() == null && !isDefault) {
             // An older node does not report its cluster, so it could be any, and would call committed transactions
             // aborted.
             status = Status.MISCONFIGURED;
-            if (before != Status.MISCONFIGURED) {
+            if (previous != Status.MISCONFIGURED) {
                 LOG.error(
                         "A node of a cluster does not report its cluster id, so the cluster is not used. Upgrade all its nodes, cluster={}",
                         id);
             }
         } else if (state.id() != null && !state.id().equals(id)) {
             status = Status.MISCONFIGURED;
-            if (before != Status.MISCONFIGURED) {
+            if (previous != Status.MISCONFIGURED) {
                 LOG.error(
                         "The URLs of a cluster lead to another one, so it is not used. Correct them, cluster={}, found={}",
                         id,
                         state.id());
             }
         } else {
-            status = state.decides() ? Status.AVAILABLE : Status.UNAVAILABLE;
+            status = state.acceptsTransactions() ? Status.AVAILABLE : Status.UNAVAILABLE;
         }
-        if (status != before && status == Status.AVAILABLE) {
+        if (status != previous && status == Status.AVAILABLE) {
             LOG.info("A coordinator cluster is available, cluster={}", id);
-        } else if (status != before && status == Status.UNAVAILABLE) {
+        } else if (status != previous && status == Status.UNAVAILABLE) {
             LOG.warn("A coordinator cluster is unavailable, so new transactions use the others, cluster={}", id);
         }
     }
 
     /** Describes the state for the health endpoint. */
     String describe() {
-        Share now = share;
+        ClusterShare current = clusterShare;
         String state =
                 status == Status.UNCHECKED ? "unreachable" : status.name().toLowerCase(Locale.ROOT);
-        return state + (now.draining() ? ", draining" : ", weight " + now.weight());
+        return state + (current.draining() ? ", draining" : ", weight " + current.weight());
     }
 }

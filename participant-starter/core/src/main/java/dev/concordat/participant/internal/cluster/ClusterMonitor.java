@@ -31,7 +31,7 @@ public final class ClusterMonitor implements AutoCloseable {
     /** Limits the load that calls for unknown clusters put on the registry. */
     private static final Duration SEARCH_INTERVAL = Duration.ofMillis(250);
 
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     private final Clusters clusters;
     private final ClusterSource source;
@@ -41,11 +41,11 @@ public final class ClusterMonitor implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    private final ReentrantLock refreshing = new ReentrantLock();
+    private final ReentrantLock refreshLock = new ReentrantLock();
     private final Set<String> checked = new HashSet<>();
     private final Set<String> unusable = new HashSet<>();
     private volatile long refreshedAt = System.nanoTime();
-    private @Nullable String reported;
+    private @Nullable String lastProblem;
 
     /** Reads the source, and waits briefly for the first check of each cluster. Throws if a configured cluster is unusable. */
     public ClusterMonitor(Clusters clusters, ClusterSource source) {
@@ -65,20 +65,20 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Reads the source again. After a failure, the previous clusters and shares stay in effect. */
     public void refresh() {
-        refreshing.lock();
+        refreshLock.lock();
         try {
             apply(source.shares());
-            reported = null;
+            lastProblem = null;
         } catch (RuntimeException e) {
-            if (!e.toString().equals(reported)) {
-                reported = e.toString();
+            if (!e.toString().equals(lastProblem)) {
+                lastProblem = e.toString();
                 LOG.warn(
                         "Could not update the list of coordinator clusters, keeping the previous one, problem={}",
-                        reported);
+                        lastProblem);
             }
         } finally {
             refreshedAt = System.nanoTime();
-            refreshing.unlock();
+            refreshLock.unlock();
         }
     }
 
@@ -94,30 +94,30 @@ public final class ClusterMonitor implements AutoCloseable {
     }
 
     /** Returns the first checks that it started. A cluster that is no longer listed drains, and its branches are still finished. */
-    private List<Future<?>> apply(Map<String, Share> shares) {
-        shares.forEach((id, share) -> {
+    private List<Future<?>> apply(Map<String, ClusterShare> shares) {
+        shares.forEach((id, clusterShare) -> {
             if (clusters.find(id).isEmpty()) {
-                add(id, share);
+                add(id, clusterShare);
             }
         });
-        List<Future<?>> first = new ArrayList<>();
+        List<Future<?>> firstChecks = new ArrayList<>();
         threads.setCorePoolSize(clusters.all().size() + 1);
         for (Cluster cluster : clusters.all()) {
             cluster.setShare(
-                    shares.getOrDefault(cluster.id(), new Share(cluster.share().weight(), true)));
-            if (clusters.isSeveral() && checked.add(cluster.id())) {
-                first.add(startChecks(cluster));
+                    shares.getOrDefault(cluster.id(), new ClusterShare(cluster.share().weight(), true)));
+            if (clusters.hasMultiple() && checked.add(cluster.id())) {
+                firstChecks.add(startChecks(cluster));
             }
         }
-        return first;
+        return firstChecks;
     }
 
     /** One faulty registry entry must not keep the other clusters from being used and recovered. */
-    private void add(String id, Share share) {
+    private void add(String id, ClusterShare clusterShare) {
         try {
             CoordinatorClient client = source.connect(id);
             Cluster added = new Cluster(id, false, () -> client);
-            added.setShare(share);
+            added.setShare(clusterShare);
             clusters.add(added);
         } catch (RuntimeException e) {
             if (checked.isEmpty() && !source.isPolled()) {
@@ -132,7 +132,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private Future<?> startChecks(Cluster cluster) {
         // Creates the client here: a bean cannot be created on another thread while the context starts.
         cluster.client();
-        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        CompletableFuture<Boolean> firstCheck = new CompletableFuture<>();
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
@@ -140,19 +140,19 @@ public final class ClusterMonitor implements AutoCloseable {
                     } catch (RuntimeException e) {
                         LOG.debug("Could not check a coordinator cluster, cluster={}", cluster.id(), e);
                     }
-                    first.complete(true);
+                    firstCheck.complete(true);
                 },
                 0,
                 CHECK_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
-        return first;
+        return firstCheck;
     }
 
     private static void await(List<Future<?>> tasks) {
-        long end = System.nanoTime() + LONGEST_WAIT.toNanos();
+        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
         try {
             for (Future<?> task : tasks) {
-                task.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("Continuing without the state of all coordinator clusters", e);

@@ -7,7 +7,7 @@ import java.util.Map;
 public interface ClusterSource {
 
     /** Returns the current share of each cluster by its id, including the default cluster. May block, and may throw. */
-    Map<String, Share> shares();
+    Map<String, ClusterShare> shares();
 
     /** Creates the client of a cluster that {@link #shares()} has returned, other than the default one. */
     CoordinatorClient connect(String id);

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.cluster;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.participant.internal.branch.Rendezvous;
+import dev.concordat.participant.internal.branch.RendezvousHash;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.ClusterIds;
@@ -51,7 +51,7 @@ public final class Clusters implements ClusterLookup {
         return Collections.unmodifiableList(all);
     }
 
-    public boolean isSeveral() {
+    public boolean hasMultiple() {
         return all.size() > 1;
     }
 
@@ -70,7 +70,7 @@ public final class Clusters implements ClusterLookup {
     }
 
     /** Whether the cluster that decides this branch is among these. */
-    public boolean knows(BranchKey branch) {
+    public boolean containsOwnerOf(BranchKey branch) {
         return branch.cluster() == null || find(branch.cluster()).isPresent();
     }
 
@@ -79,29 +79,29 @@ public final class Clusters implements ClusterLookup {
      * draining, one of which may be back in time for the commit.
      */
     public OwningCluster choose(TransactionId transaction) {
-        return !isSeveral()
-                ? home()
+        return !hasMultiple()
+                ? defaultOwner()
                 : choose(transaction, Cluster::isAvailable)
                         .or(() -> choose(transaction, Cluster::isConfirmed))
                         .orElse(defaultCluster)
-                        .owner(true);
+                        .asOwner(true);
     }
 
     private Optional<Cluster> choose(TransactionId transaction, Predicate<Cluster> eligible) {
-        return Rendezvous.choose(
+        return RendezvousHash.choose(
                 transaction.value(),
                 all,
                 Cluster::id,
-                cluster -> eligible.test(cluster) ? cluster.share().effective() : 0);
+                cluster -> eligible.test(cluster) ? cluster.share().effectiveWeight() : 0);
     }
 
     /** Returns the default cluster as the owner of a new transaction that must run there, even while it is draining. */
-    public OwningCluster home() {
-        return defaultCluster.owner(isSeveral() || !hasStandardDefault());
+    public OwningCluster defaultOwner() {
+        return defaultCluster.asOwner(hasMultiple() || !hasStandardDefault());
     }
 
     /** Returns a cluster for a request that any of them can serve. */
-    public Cluster any() {
+    public Cluster anyAvailable() {
         return all.stream().filter(Cluster::isAvailable).findFirst().orElse(defaultCluster);
     }
 
@@ -109,14 +109,14 @@ public final class Clusters implements ClusterLookup {
     @Override
     public @Nullable OwningCluster resolve(@Nullable String id) {
         if (id == null) {
-            return defaultCluster.owner(isSeveral() && !hasStandardDefault());
+            return defaultCluster.asOwner(hasMultiple() && !hasStandardDefault());
         }
         Cluster found = find(id).orElse(null);
         if (found == null) {
             onUnknown.run();
             found = find(id).orElse(null);
         }
-        return found == null || found.isMisconfigured() ? null : found.owner(true);
+        return found == null || found.isMisconfigured() ? null : found.asOwner(true);
     }
 
     private boolean hasStandardDefault() {
@@ -124,7 +124,7 @@ public final class Clusters implements ClusterLookup {
     }
 
     /** Passes each present and future cluster to the listener, before any call can use it. Returns the action that ends this. */
-    public synchronized Runnable forEachNowAndLater(Consumer<Cluster> listener) {
+    public synchronized Runnable subscribe(Consumer<Cluster> listener) {
         all.forEach(listener);
         listeners.add(listener);
         return () -> remove(listener);

@@ -32,7 +32,7 @@ public final class ConfiguredClusters implements ClusterSource {
     private final Supplier<ParticipantName> participant;
     private final ClientFactory clients;
     private volatile ClustersProperties properties;
-    private volatile Map<String, Share> registered = Map.of();
+    private volatile Map<String, ClusterShare> registered = Map.of();
     private volatile boolean registryFailed;
 
     /** Without an environment, there is only the default cluster. */
@@ -72,7 +72,7 @@ public final class ConfiguredClusters implements ClusterSource {
                     "Set the service name under which all clusters register.");
         }
         if (!read.discoverClusters()
-                && shares(read, Map.of()).values().stream().allMatch(share -> share.effective() == 0)) {
+                && shares(read, Map.of()).values().stream().allMatch(clusterShare -> clusterShare.effectiveWeight() == 0)) {
             throw new InvalidSettingException(
                     "Every coordinator cluster is draining or has weight 0, so none could decide a new transaction.",
                     "Leave at least one cluster with a positive weight and draining=false.");
@@ -80,7 +80,7 @@ public final class ConfiguredClusters implements ClusterSource {
         return read;
     }
 
-    private void check(String id, Entry entry, boolean discovers) {
+    private void check(String id, Entry entry, boolean discoveryEnabled) {
         String prefix = CLUSTERS + "." + id;
         checkWeight(prefix, entry.weight());
         String problem = problemWith(id);
@@ -94,7 +94,7 @@ public final class ConfiguredClusters implements ClusterSource {
                     prefix + " lists nodes, but '" + id + "' is the default cluster (concordat.cluster-id).",
                     "List them in concordat.coordinator.urls. Another cluster needs an id of its own.");
         }
-        if (!id.equals(defaultId) && !entry.hasNodes() && !discovers) {
+        if (!id.equals(defaultId) && !entry.hasNodes() && !discoveryEnabled) {
             throw new InvalidSettingException(
                     prefix + " has no nodes.", "Set " + prefix + ".urls or " + prefix + ".service.");
         }
@@ -117,32 +117,32 @@ public final class ConfiguredClusters implements ClusterSource {
     }
 
     @Override
-    public Map<String, Share> shares() {
-        ClustersProperties now = properties;
-        return shares(now, now.discoverClusters() ? registered() : Map.of());
+    public Map<String, ClusterShare> shares() {
+        ClustersProperties current = properties;
+        return shares(current, current.discoverClusters() ? registered() : Map.of());
     }
 
     /** A configured weight overrides the registry's. Either side can drain a cluster. */
-    private Map<String, Share> shares(ClustersProperties given, Map<String, Share> found) {
-        Map<String, Share> shares = new TreeMap<>(found);
-        shares.put(defaultId, override(found.getOrDefault(defaultId, Share.DEFAULT), given.weight(), given.draining()));
-        given.clusters()
+    private Map<String, ClusterShare> shares(ClustersProperties configured, Map<String, ClusterShare> found) {
+        Map<String, ClusterShare> shares = new TreeMap<>(found);
+        shares.put(defaultId, override(found.getOrDefault(defaultId, ClusterShare.DEFAULT), configured.weight(), configured.draining()));
+        configured.clusters()
                 .forEach((id, entry) -> shares.put(
-                        id, override(shares.getOrDefault(id, Share.DEFAULT), entry.weight(), entry.draining())));
+                        id, override(shares.getOrDefault(id, ClusterShare.DEFAULT), entry.weight(), entry.draining())));
         return shares;
     }
 
-    private static Share override(Share share, @Nullable Integer weight, boolean draining) {
-        return new Share(weight == null ? share.weight() : weight, draining || share.draining());
+    private static ClusterShare override(ClusterShare clusterShare, @Nullable Integer weight, boolean draining) {
+        return new ClusterShare(weight == null ? clusterShare.weight() : weight, draining || clusterShare.draining());
     }
 
     /** A cluster whose entries are gone keeps its share: the registry may have lost its data, and the checks show whether it is up. */
-    private Map<String, Share> registered() {
+    private Map<String, ClusterShare> registered() {
         try {
-            Map<String, Share> known = new TreeMap<>(registered);
-            RegisteredClusters.of(clients.trustedEntries()).forEach((id, share) -> {
+            Map<String, ClusterShare> known = new TreeMap<>(registered);
+            RegisteredClusters.of(clients.trustedEntries()).forEach((id, clusterShare) -> {
                 if (known.containsKey(id) || (known.size() < MAX_DISCOVERED && problemWith(id) == null)) {
-                    known.put(id, share);
+                    known.put(id, clusterShare);
                 }
             });
             registered = known;

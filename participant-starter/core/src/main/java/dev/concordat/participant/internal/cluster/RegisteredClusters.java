@@ -18,8 +18,8 @@ public final class RegisteredClusters {
     private RegisteredClusters() {}
 
     /** Returns the share of each cluster. Entries without a valid cluster id are ignored, and a malformed weight counts as 0. */
-    public static Map<String, Share> of(List<ServiceEntry> entries) {
-        Map<String, Share> shares = new TreeMap<>();
+    public static Map<String, ClusterShare> of(List<ServiceEntry> entries) {
+        Map<String, ClusterShare> shares = new TreeMap<>();
         for (ServiceEntry entry : entries) {
             String id = entry.metadata().getOrDefault(ServiceEntry.CLUSTER, "");
             if (ClusterIds.isValid(id)) {
@@ -27,15 +27,15 @@ public final class RegisteredClusters {
                         id,
                         share(entry.metadata()),
                         (one, other) ->
-                                new Share(Math.min(one.weight(), other.weight()), one.draining() || other.draining()));
+                                new ClusterShare(Math.min(one.weight(), other.weight()), one.draining() || other.draining()));
             }
         }
         return shares;
     }
 
-    private static Share share(Map<String, String> metadata) {
+    private static ClusterShare share(Map<String, String> metadata) {
         String weight = metadata.getOrDefault(WEIGHT, "1").strip();
-        return new Share(
+        return new ClusterShare(
                 weight.matches("[0-9]{1,9}") ? Integer.parseInt(weight) : 0,
                 Boolean.parseBoolean(metadata.getOrDefault(DRAINING, "").strip()));
     }

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.branch.ClusterEcho;
+import dev.concordat.participant.internal.branch.BranchClusterCheck;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -26,7 +26,7 @@ public final class BranchScope {
     /** The key of the scope in Reactor's context. */
     public static final String CONTEXT_KEY = "dev.concordat.global-transaction";
 
-    private static final int NAMED = 5;
+    private static final int MAX_LISTED_TASKS = 5;
 
     /** The id of a read-only scope, whose caller does not disclose the real one. */
     private static final TransactionId UNDISCLOSED = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
@@ -35,14 +35,14 @@ public final class BranchScope {
     private final BranchRegistry registry;
     private final LongSupplier nanos;
     private final long deadline;
-    private final PrepareMode prepare;
+    private final PrepareMode prepareMode;
     private final boolean readOnly;
     private final OwningCluster cluster;
-    private final ClusterEcho echo;
+    private final BranchClusterCheck clusterCheck;
     private final HeldEnlistments enlistments = new HeldEnlistments();
     private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
     private final OpenTasks tasks = new OpenTasks();
-    private final WeakReference<BranchScope> mark = new WeakReference<>(this);
+    private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
     private volatile boolean hasRead;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile boolean lockedByCaller;
@@ -58,8 +58,8 @@ public final class BranchScope {
             BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
-            PrepareMode prepare) {
-        this(transaction, registry, timeLeft, nanos, prepare, OwningCluster.STANDARD);
+            PrepareMode prepareMode) {
+        this(transaction, registry, timeLeft, nanos, prepareMode, OwningCluster.STANDARD);
     }
 
     /** Creates the scope of a transaction that the given cluster decides. */
@@ -68,9 +68,9 @@ public final class BranchScope {
             BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
-            PrepareMode prepare,
+            PrepareMode prepareMode,
             OwningCluster cluster) {
-        this(transaction, registry, timeLeft, nanos, prepare, cluster, false);
+        this(transaction, registry, timeLeft, nanos, prepareMode, cluster, false);
     }
 
     private BranchScope(
@@ -78,18 +78,18 @@ public final class BranchScope {
             BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
-            PrepareMode prepare,
+            PrepareMode prepareMode,
             OwningCluster cluster,
             boolean readOnly) {
         this.readOnly = readOnly;
         this.cluster = cluster;
-        this.echo = new ClusterEcho(cluster);
+        this.clusterCheck = new BranchClusterCheck(cluster);
         this.transaction = transaction;
         this.registry = registry;
         this.nanos = nanos;
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
-        this.prepare = prepare;
-        registry.whenOpening(ContextSnapshot::worksOnThisThread);
+        this.prepareMode = prepareMode;
+        registry.setOpenListener(ContextSnapshot::markCurrentTaskParticipating);
     }
 
     /**
@@ -112,7 +112,7 @@ public final class BranchScope {
      * Returns the scope in which this unbound thread was started, as long as that scope is open. The thread's writes
      * and calls would silently run outside that transaction. This check is cheap.
      */
-    public static Optional<BranchScope> strayedFrom() {
+    public static Optional<BranchScope> strayThreadOrigin() {
         if (ThreadBinding.currentScope() != null) {
             return Optional.empty();
         }
@@ -137,8 +137,8 @@ public final class BranchScope {
     }
 
     /** Explains to the operator of the called service why a read-only scope rejected a write. */
-    public static String explainRejection(String what) {
-        return "this call is read-only, but " + what + ". It was made during a global transaction by a service that"
+    public static String explainRejection(String description) {
+        return "this call is read-only, but " + description + ". It was made during a global transaction by a service that"
                 + " does not list the called host. At that service, add the host to concordat.propagation.hosts. Adding"
                 + " it to concordat.propagation.excluded-hosts instead gives up atomicity: its writes stay when the"
                 + " transaction aborts";
@@ -155,8 +155,8 @@ public final class BranchScope {
     }
 
     /** Returns the check of the cluster in branch lists. */
-    public ClusterEcho echo() {
-        return echo;
+    public BranchClusterCheck clusterCheck() {
+        return clusterCheck;
     }
 
     /** Returns the key of one of this transaction's branches. */
@@ -195,31 +195,31 @@ public final class BranchScope {
     }
 
     /** Returns when participants prepare. */
-    public PrepareMode prepare() {
-        return prepare;
+    public PrepareMode prepareMode() {
+        return prepareMode;
     }
 
-    /** Records that this scope is enlisted in a held local transaction, until {@link #endStays}. */
-    public void stays(HeldEnlistment stay) {
-        enlistments.add(stay);
+    /** Records that this scope is enlisted in a held local transaction, until {@link #endEnlistments}. */
+    public void addEnlistment(HeldEnlistment enlistment) {
+        enlistments.add(enlistment);
     }
 
     /**
      * Ends all enlistments in held local transactions, prepares those transactions and returns their votes. For use by
      * the initiator.
      */
-    public List<HeldEnlistment.Voted> voteStays() {
+    public List<HeldEnlistment.VoteResult> prepareEnlistments() {
         return enlistments.prepareAll();
     }
 
     /** Ends all enlistments in held local transactions, in reverse order. */
-    public void endStays(HeldEnlistment.End how) {
-        enlistments.endAll(how);
+    public void endEnlistments(HeldEnlistment.Outcome outcome) {
+        enlistments.endAll(outcome);
     }
 
     /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
-        return ThreadBinding.push(this, mark, null);
+        return ThreadBinding.push(this, weakReference, null);
     }
 
     /** Unbinds the current thread from any scope until the result is closed. */
@@ -227,8 +227,8 @@ public final class BranchScope {
         return ThreadBinding.push(null, null, null);
     }
 
-    WeakReference<BranchScope> mark() {
-        return mark;
+    WeakReference<BranchScope> weakReference() {
+        return weakReference;
     }
 
     OpenTasks tasks() {
@@ -236,8 +236,8 @@ public final class BranchScope {
     }
 
     /** Returns whether this scope was ever propagated to a task on another thread. */
-    public boolean hasHandedOver() {
-        return tasks.wereThere();
+    public boolean wasPropagated() {
+        return tasks.wasUsed();
     }
 
     /**
@@ -248,22 +248,22 @@ public final class BranchScope {
     public void awaitTasks() {
         List<ContextSnapshot> unfinished = tasks.await(() -> deadline - nanos.getAsLong());
         if (!unfinished.isEmpty()) {
-            String named = unfinished.stream()
-                    .limit(NAMED)
+            String descriptions = unfinished.stream()
+                    .limit(MAX_LISTED_TASKS)
                     .map(ContextSnapshot::describe)
                     .collect(Collectors.joining(", "));
             registry.setRollbackOnly(
                     "unfinished-work",
                     "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
-                            + " in total): " + named
+                            + " in total): " + descriptions
                             + ". Wait for them before the method returns, raise the transaction's timeout, or"
                             + " give up atomicity for that work with GlobalTransactionContext.outside(...)");
         }
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */
-    public void hint(String remark) {
-        hint.set(remark);
+    public void setHint(String text) {
+        hint.set(text);
     }
 
     /** Returns the most recent hint. */

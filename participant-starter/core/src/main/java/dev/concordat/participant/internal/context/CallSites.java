@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Finds the application's call site on the current stack: the innermost frame of an application class, or else of a
  * class outside the known frameworks. The search stops at the first application frame and covers at most the {@value
- * #MOST} innermost frames. Each class is classified once, and a search takes a few microseconds. Thread-safe.
+ * #MAX_FRAMES} innermost frames. Each class is classified once, and a search takes a few microseconds. Thread-safe.
  */
 public final class CallSites {
 
@@ -31,7 +31,7 @@ public final class CallSites {
             "reactor.",
             "io.micrometer.");
 
-    private static final int MOST = 256;
+    private static final int MAX_FRAMES = 256;
 
     private final Predicate<String> isApplication;
     private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -49,16 +49,16 @@ public final class CallSites {
         /** A class of an unknown library. */
         OTHER,
         /** A class of the starter or of a known framework, or a generated class. */
-        BETWEEN
+        FRAMEWORK
     }
 
     /** Creates a finder for the given application packages and their subpackages. */
     public CallSites(List<String> applicationPackages) {
-        this.isApplication = name -> applicationPackages.stream().anyMatch(own -> isIn(own, name));
+        this.isApplication = name -> applicationPackages.stream().anyMatch(packageName -> isInPackage(packageName, name));
     }
 
-    private static boolean isIn(String own, String name) {
-        return name.startsWith(own + ".");
+    private static boolean isInPackage(String packageName, String name) {
+        return name.startsWith(packageName + ".");
     }
 
     /** Returns the call site with class and line, or the thread's name if there is no suitable frame. */
@@ -68,30 +68,30 @@ public final class CallSites {
 
     /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
-        Iterator<StackFrame> looked = frames.limit(MOST).iterator();
-        StackFrame other = null;
-        while (looked.hasNext()) {
-            StackFrame frame = looked.next();
+        Iterator<StackFrame> iterator = frames.limit(MAX_FRAMES).iterator();
+        StackFrame fallback = null;
+        while (iterator.hasNext()) {
+            StackFrame frame = iterator.next();
             Kind kind = kinds.get(frame.getDeclaringClass());
             if (kind == Kind.APPLICATION && hasLine(frame)) {
-                return text(frame);
+                return format(frame);
             }
-            if (kind == Kind.OTHER && other == null && hasLine(frame)) {
-                other = frame;
+            if (kind == Kind.OTHER && fallback == null && hasLine(frame)) {
+                fallback = frame;
             }
         }
-        return other == null ? "thread " + Thread.currentThread().getName() : text(other);
+        return fallback == null ? "thread " + Thread.currentThread().getName() : format(fallback);
     }
 
     private Kind kind(Class<?> type) {
         String name = type.getName();
-        if (name.contains("$$") || isOurs(type)) {
-            return Kind.BETWEEN;
+        if (name.contains("$$") || isStarterClass(type)) {
+            return Kind.FRAMEWORK;
         }
         if (isApplication.test(name)) {
             return Kind.APPLICATION;
         }
-        return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.BETWEEN : Kind.OTHER;
+        return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.FRAMEWORK : Kind.OTHER;
     }
 
     /** Generated code has no line numbers. */
@@ -99,7 +99,7 @@ public final class CallSites {
         return frame.getFileName() != null && frame.getLineNumber() > 0;
     }
 
-    private static boolean isOurs(Class<?> type) {
+    private static boolean isStarterClass(Class<?> type) {
         return type.getProtectionDomain().getCodeSource() != null
                 && CallSites.class.getProtectionDomain().getCodeSource() != null
                 && CallSites.class
@@ -109,7 +109,7 @@ public final class CallSites {
                         .equals(type.getProtectionDomain().getCodeSource().getLocation());
     }
 
-    private static String text(StackFrame frame) {
+    private static String format(StackFrame frame) {
         return frame.getClassName() + "." + frame.getMethodName() + "(" + frame.getFileName() + ":"
                 + frame.getLineNumber() + ")";
     }

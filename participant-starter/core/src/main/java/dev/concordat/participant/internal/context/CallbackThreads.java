@@ -18,18 +18,18 @@ public final class CallbackThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackThreads.class);
 
     private final ThreadPoolExecutor threads;
-    private final Duration patience;
+    private final Duration shutdownTimeout;
 
     /**
      * Creates a pool that starts threads on demand.
      *
      * @param size the maximum number of threads
      * @param queue how many branches may wait for a thread
-     * @param patience how long {@link #close} waits for unfinished callbacks
+     * @param shutdownTimeout how long {@link #close} waits for unfinished callbacks
      */
-    public CallbackThreads(int size, int queue, Duration patience) {
+    public CallbackThreads(int size, int queue, Duration shutdownTimeout) {
         AtomicInteger number = new AtomicInteger();
-        this.patience = patience;
+        this.shutdownTimeout = shutdownTimeout;
         this.threads =
                 new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queue), task -> {
                     Thread thread = new Thread(task, "concordat-after-outcome-" + number.incrementAndGet());
@@ -40,7 +40,7 @@ public final class CallbackThreads implements AutoCloseable {
     }
 
     /** Returns false if the pool rejects the work, which then never runs. */
-    boolean run(Runnable work) {
+    boolean trySubmit(Runnable work) {
         try {
             threads.execute(work);
             return true;
@@ -53,7 +53,7 @@ public final class CallbackThreads implements AutoCloseable {
     public void close() {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!threads.awaitTermination(shutdownTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 int dropped = threads.shutdownNow().size();
                 LOG.warn(
                         "After-completion callbacks were unfinished when this instance shut down, waiting={}", dropped);

@@ -19,32 +19,32 @@ public final class ContextSnapshot {
 
     private static final String LIBRARY = "a library that propagates contexts, such as Reactor";
 
-    private static final Pattern NOT_THE_USERS =
+    private static final Pattern FRAMEWORK_CLASSES =
             Pattern.compile("(java|javax|jdk|sun|org\\.springframework|io\\.micrometer"
                     + "|dev\\.concordat\\.participant\\.(internal\\.(context\\.(ContextSnapshot|PropagatingExecutor)|threads|initiator)|threads|GlobalTransactionContext))\\b.*"
                     + "|.*\\$\\$SpringCGLIB\\$\\$.*|.*\\.\\$Proxy.*");
 
     private enum State {
-        HANDED_OVER,
-        BEGUN,
-        OVER
+        SUBMITTED,
+        RUNNING,
+        FINISHED
     }
 
     private final BranchScope scope;
-    private final String from;
-    private final LocalTransactions.@Nullable Begun within =
+    private final String callSite;
+    private final LocalTransactions.@Nullable LocalTransaction enclosingTransaction =
             LocalTransactions.innermost().orElse(null);
-    private final @Nullable ContextSnapshot outer = ThreadBinding.currentSnapshot();
-    private final AtomicReference<State> state = new AtomicReference<>(State.HANDED_OVER);
-    private volatile boolean worked;
+    private final @Nullable ContextSnapshot parent = ThreadBinding.currentSnapshot();
+    private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
+    private volatile boolean participated;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Future<?> result;
 
-    private ContextSnapshot(BranchScope scope, String from) {
+    private ContextSnapshot(BranchScope scope, String callSite) {
         this.scope = scope;
-        this.from = from;
+        this.callSite = callSite;
         if (!scope.tasks().add(this)) {
-            state.set(State.OVER);
+            state.set(State.FINISHED);
         }
     }
 
@@ -68,7 +68,7 @@ public final class ContextSnapshot {
     private static String caller() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(frame ->
-                                !NOT_THE_USERS.matcher(frame.getClassName()).matches())
+                                !FRAMEWORK_CLASSES.matcher(frame.getClassName()).matches())
                         .findFirst())
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
                 .orElse("unknown");
@@ -78,9 +78,9 @@ public final class ContextSnapshot {
      * Returns whether this thread's task was submitted, directly or indirectly, from inside the given local
      * transaction.
      */
-    public static boolean comesFrom(LocalTransactions.Begun local) {
-        for (ContextSnapshot each = ThreadBinding.currentSnapshot(); each != null; each = each.outer) {
-            if (local.equals(each.within)) {
+    public static boolean isSubmittedFrom(LocalTransactions.LocalTransaction local) {
+        for (ContextSnapshot snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
+            if (local.equals(snapshot.enclosingTransaction)) {
                 return true;
             }
         }
@@ -94,7 +94,7 @@ public final class ContextSnapshot {
 
     /** Stops tracking a task that was rejected and will never run. */
     public void drop() {
-        if (state.compareAndSet(State.HANDED_OVER, State.OVER)) {
+        if (state.compareAndSet(State.SUBMITTED, State.FINISHED)) {
             scope.tasks().remove(this);
         }
     }
@@ -104,29 +104,29 @@ public final class ContextSnapshot {
      * state, so its work is rejected if the scope has ended.
      */
     public BranchScope.Binding begin() {
-        ContextSnapshot counted = counted();
-        return ThreadBinding.push(scope, scope.mark(), counted);
+        ContextSnapshot tracked = startTracking();
+        return ThreadBinding.push(scope, scope.weakReference(), tracked);
     }
 
     /** Like {@link #begin()}, for an executor that propagates the context of every task. */
     public BranchScope.Binding beginTask() {
-        ContextSnapshot counted = counted();
-        return ThreadBinding.pushTask(scope, counted);
+        ContextSnapshot tracked = startTracking();
+        return ThreadBinding.pushTask(scope, tracked);
     }
 
-    private ContextSnapshot counted() {
+    private ContextSnapshot startTracking() {
         if (start()) {
             return this;
         }
         // The repeated run reports its work to a new snapshot, so assume that this one has done work.
-        hasWorked();
-        ContextSnapshot again = new ContextSnapshot(scope, from);
-        again.start();
-        return again;
+        markParticipating();
+        ContextSnapshot rerun = new ContextSnapshot(scope, callSite);
+        rerun.start();
+        return rerun;
     }
 
     boolean start() {
-        if (!state.compareAndSet(State.HANDED_OVER, State.BEGUN)) {
+        if (!state.compareAndSet(State.SUBMITTED, State.RUNNING)) {
             return false;
         }
         thread = Thread.currentThread();
@@ -134,7 +134,7 @@ public final class ContextSnapshot {
     }
 
     void end() {
-        state.set(State.OVER);
+        state.set(State.FINISHED);
         thread = null;
         scope.tasks().remove(this);
     }
@@ -143,17 +143,17 @@ public final class ContextSnapshot {
      * Records that this thread begins a branch or a call, or requests a connection. Regardless of the result, this
      * counts as transactional work of every task that led to this thread.
      */
-    public static void worksOnThisThread() {
-        for (ContextSnapshot each = ThreadBinding.currentSnapshot(); each != null; each = each.outer) {
-            each.hasWorked();
-            if (each.outer == null && each.from.equals(LIBRARY)) {
-                each.scope.tasks().anyHasWorked();
+    public static void markCurrentTaskParticipating() {
+        for (ContextSnapshot snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
+            snapshot.markParticipating();
+            if (snapshot.parent == null && snapshot.callSite.equals(LIBRARY)) {
+                snapshot.scope.tasks().markAllParticipating();
             }
         }
     }
 
-    void hasWorked() {
-        worked = true;
+    void markParticipating() {
+        participated = true;
     }
 
     /**
@@ -161,39 +161,39 @@ public final class ContextSnapshot {
      * would be incomplete and is marked rollback-only. Otherwise the task was unrelated to it, such as sending an
      * email, and the failure is only logged.
      */
-    public void failed(Throwable unheard) {
-        if (!worked) {
+    public void onUncaughtFailure(Throwable failure) {
+        if (!participated) {
             LOG.warn(
                     "A task on another thread failed before it joined its global"
                             + " transaction, which continues without it, transaction={}, from={}",
                     scope.transaction(),
-                    from,
-                    unheard);
+                    callSite,
+                    failure);
             return;
         }
         scope.branches()
                 .setRollbackOnly(
                         "failed-work",
-                        "a task on another thread failed, and no caller waits for its result: " + from + ": " + unheard
+                        "a task on another thread failed, and no caller waits for its result: " + callSite + ": " + failure
                                 + ". Catch the exception in the task if the transaction may commit without it");
     }
 
-    boolean isOfThread(Thread candidate) {
+    boolean isRunningOn(Thread candidate) {
         return candidate.equals(thread);
     }
 
     boolean isCancelled() {
         Future<?> watched = result;
-        return watched != null && watched.isCancelled() && state.compareAndSet(State.HANDED_OVER, State.OVER);
+        return watched != null && watched.isCancelled() && state.compareAndSet(State.SUBMITTED, State.FINISHED);
     }
 
     String describe() {
         Thread runner = thread;
-        return from + (runner == null ? " (not started)" : " (on thread '" + runner.getName() + "')");
+        return callSite + (runner == null ? " (not started)" : " (on thread '" + runner.getName() + "')");
     }
 
     /** Returns a task that runs the work in the captured scope. */
-    public Runnable around(Runnable work) {
+    public Runnable wrap(Runnable work) {
         return () -> {
             BranchScope.Binding binding = begin();
             try {
@@ -205,7 +205,7 @@ public final class ContextSnapshot {
     }
 
     /** Returns a callable that runs the work in the captured scope. */
-    public <T extends @Nullable Object> Callable<T> around(Callable<T> work) {
+    public <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
         return () -> {
             BranchScope.Binding binding = begin();
             try {

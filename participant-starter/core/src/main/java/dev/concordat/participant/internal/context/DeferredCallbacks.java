@@ -32,11 +32,11 @@ public final class DeferredCallbacks {
     /**
      * Creates an instance that runs the callbacks on {@code threads}.
      *
-     * @param kept how long to wait for the outcome of a branch, measured with {@code nanos}
+     * @param retention how long to wait for the outcome of a branch, measured with {@code nanos}
      */
-    public DeferredCallbacks(CallbackThreads threads, Duration kept, LongSupplier nanos) {
+    public DeferredCallbacks(CallbackThreads threads, Duration retention, LongSupplier nanos) {
         this.threads = threads;
-        this.waiting = new ExpiringCache<>(MAX_BRANCHES, kept, nanos);
+        this.waiting = new ExpiringCache<>(MAX_BRANCHES, retention, nanos);
     }
 
     /**
@@ -48,31 +48,31 @@ public final class DeferredCallbacks {
             return;
         }
         List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
-        List<TransactionSynchronization> waits = all.stream()
-                .filter(callback -> !(callback instanceof HeldSynchronization) && OutcomeRule.waits(callback))
+        List<TransactionSynchronization> deferred = all.stream()
+                .filter(callback -> !(callback instanceof DeferredSynchronization) && SynchronizationClassifier.needsOutcome(callback))
                 .toList();
-        if (waits.isEmpty()) {
+        if (deferred.isEmpty()) {
             return;
         }
-        put(key, waits);
+        put(key, deferred);
         TransactionSynchronizationManager.clearSynchronization();
         TransactionSynchronizationManager.initSynchronization();
         for (TransactionSynchronization callback : all) {
             TransactionSynchronizationManager.registerSynchronization(
-                    waits.contains(callback)
-                            ? new HeldSynchronization(callback, () -> release(key, callback))
+                    deferred.contains(callback)
+                            ? new DeferredSynchronization(callback, () -> release(key, callback))
                             : callback);
         }
     }
 
     private void put(BranchKey key, List<TransactionSynchronization> callbacks) {
         waiting.put(key, List.copyOf(callbacks));
-        long forgotten = waiting.forgotten();
-        if (forgotten > 0) {
+        long evicted = waiting.drainEvictionCount();
+        if (evicted > 0) {
             LOG.warn(
                     "Dropped after-completion callbacks, because their outcome did not reach this instance"
                             + " within concordat.callbacks.kept or too many branches are waiting, branches={}",
-                    forgotten);
+                    evicted);
         }
     }
 
@@ -82,21 +82,21 @@ public final class DeferredCallbacks {
         if (found.isEmpty()) {
             return false;
         }
-        List<TransactionSynchronization> rest = new ArrayList<>(found.get());
-        boolean waited = rest.remove(callback);
-        if (!rest.isEmpty()) {
-            waiting.put(key, rest);
+        List<TransactionSynchronization> remaining = new ArrayList<>(found.get());
+        boolean removed = remaining.remove(callback);
+        if (!remaining.isEmpty()) {
+            waiting.put(key, remaining);
         }
-        return waited;
+        return removed;
     }
 
     /** Returns whether any callbacks may be waiting. This check is cheap. */
-    public boolean mayWait() {
+    public boolean mayHavePending() {
         return waiting.size() > 0;
     }
 
     /** Returns whether callbacks are waiting for the outcome of this branch. */
-    public boolean waitFor(BranchKey key) {
+    public boolean hasPending(BranchKey key) {
         return waiting.get(key).isPresent();
     }
 
@@ -109,7 +109,7 @@ public final class DeferredCallbacks {
         synchronized (this) {
             callbacks = waiting.remove(key);
         }
-        if (callbacks.isPresent() && !threads.run(() -> run(key, callbacks.get(), committed))) {
+        if (callbacks.isPresent() && !threads.trySubmit(() -> run(key, callbacks.get(), committed))) {
             LOG.warn(
                     "Dropped after-completion callbacks, because too many are waiting for a thread. Raise"
                             + " concordat.callbacks.threads or make the callbacks faster, branch={}, callbacks={}",
@@ -120,15 +120,15 @@ public final class DeferredCallbacks {
 
     private static void run(BranchKey key, List<TransactionSynchronization> callbacks, boolean committed) {
         if (committed) {
-            callbacks.forEach(callback -> guarded(key, callback::afterCommit));
+            callbacks.forEach(callback -> runSafely(key, callback::afterCommit));
         }
         int status =
                 committed ? TransactionSynchronization.STATUS_COMMITTED : TransactionSynchronization.STATUS_ROLLED_BACK;
-        callbacks.forEach(callback -> guarded(key, () -> callback.afterCompletion(status)));
+        callbacks.forEach(callback -> runSafely(key, () -> callback.afterCompletion(status)));
     }
 
     /** Catches any failure of a callback, so that the others still run. */
-    private static void guarded(BranchKey key, Runnable callback) {
+    private static void runSafely(BranchKey key, Runnable callback) {
         try {
             callback.run();
         } catch (RuntimeException | Error e) {

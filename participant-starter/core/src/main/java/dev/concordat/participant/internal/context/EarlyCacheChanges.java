@@ -27,7 +27,7 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
     /** A separate instance, because Spring's bean is still being created while pointcuts are matched. */
     private final CacheOperationSource operations = new AnnotationCacheOperationSource();
 
-    private final Set<Method> told = ConcurrentHashMap.newKeySet();
+    private final Set<Method> logged = ConcurrentHashMap.newKeySet();
 
     @Override
     public boolean matches(Method method, Class<?> type) {
@@ -37,7 +37,7 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
 
     @Override
     public void before(Method method, @Nullable Object[] arguments, @Nullable Object target) {
-        if (BranchScope.current().isPresent() && told.add(method)) {
+        if (BranchScope.current().isPresent() && logged.add(method)) {
             LOG.warn(
                     "A method changes a cache before the global transaction is decided. Other callers"
                             + " can cache the old value again until then, and a cached value stays after an abort."

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiringCache<K, V> {
 
-    private final int most;
-    private final long keptNanos;
+    private final int maxSize;
+    private final long ttlNanos;
     private final LongSupplier nanos;
     private final Map<K, Item<V>> items = new LinkedHashMap<>();
-    private long forgotten;
+    private long evictions;
 
-    private record Item<V>(V value, long since) {}
+    private record Item<V>(V value, long storedAt) {}
 
     /** Creates a cache; {@code nanos} is a monotonic clock, such as {@link System#nanoTime}. */
-    public ExpiringCache(int most, Duration kept, LongSupplier nanos) {
-        this.most = most;
-        this.keptNanos = kept.toNanos();
+    public ExpiringCache(int maxSize, Duration ttl, LongSupplier nanos) {
+        this.maxSize = maxSize;
+        this.ttlNanos = ttl.toNanos();
         this.nanos = nanos;
     }
 
@@ -34,15 +34,15 @@ public final class ExpiringCache<K, V> {
     public synchronized void put(K key, V value) {
         long now = nanos.getAsLong();
         items.remove(key);
-        forgetOld(now);
-        if (items.size() >= most) {
-            forgetFirst();
+        evictExpired(now);
+        if (items.size() >= maxSize) {
+            evictOldest();
         }
         items.put(key, new Item<>(value, now));
     }
 
     /** Stores a value unless the key is present, and returns whether it did. An existing entry is left unchanged. */
-    public synchronized boolean putIfNew(K key, V value) {
+    public synchronized boolean putIfAbsent(K key, V value) {
         if (get(key).isPresent()) {
             return false;
         }
@@ -52,44 +52,44 @@ public final class ExpiringCache<K, V> {
 
     /** Returns the value of the key, unless it is absent or expired. */
     public synchronized Optional<V> get(K key) {
-        return fresh(items.get(key));
+        return valueIfUnexpired(items.get(key));
     }
 
     /** Removes the entry and returns its value, unless it is absent or expired. */
     public synchronized Optional<V> remove(K key) {
-        return fresh(items.remove(key));
+        return valueIfUnexpired(items.remove(key));
     }
 
-    private Optional<V> fresh(@Nullable Item<V> item) {
-        return item == null || isOld(item, nanos.getAsLong()) ? Optional.empty() : Optional.of(item.value());
+    private Optional<V> valueIfUnexpired(@Nullable Item<V> item) {
+        return item == null || isExpired(item, nanos.getAsLong()) ? Optional.empty() : Optional.of(item.value());
     }
 
-    private boolean isOld(Item<V> item, long now) {
-        return now - item.since() >= keptNanos;
+    private boolean isExpired(Item<V> item, long now) {
+        return now - item.storedAt() >= ttlNanos;
     }
 
     /** Entries are in insertion order, so the expired ones come first. */
-    private void forgetOld(long now) {
+    private void evictExpired(long now) {
         Iterator<Item<V>> oldest = items.values().iterator();
-        while (oldest.hasNext() && isOld(oldest.next(), now)) {
+        while (oldest.hasNext() && isExpired(oldest.next(), now)) {
             oldest.remove();
-            forgotten++;
+            evictions++;
         }
     }
 
-    private void forgetFirst() {
+    private void evictOldest() {
         Iterator<Item<V>> oldest = items.values().iterator();
         oldest.next();
         oldest.remove();
-        forgotten++;
+        evictions++;
     }
 
     /** Returns how many entries expired or were evicted since the previous call. */
-    public synchronized long forgotten() {
-        forgetOld(nanos.getAsLong());
-        long since = forgotten;
-        forgotten = 0;
-        return since;
+    public synchronized long drainEvictionCount() {
+        evictExpired(nanos.getAsLong());
+        long count = evictions;
+        evictions = 0;
+        return count;
     }
 
     /** Returns all unexpired entries, oldest first. */
@@ -97,7 +97,7 @@ public final class ExpiringCache<K, V> {
         long now = nanos.getAsLong();
         Map<K, V> all = new LinkedHashMap<>();
         items.forEach((key, item) -> {
-            if (!isOld(item, now)) {
+            if (!isExpired(item, now)) {
                 all.put(key, item.value());
             }
         });
@@ -105,8 +105,8 @@ public final class ExpiringCache<K, V> {
     }
 
     /** Returns whether the key of any unexpired entry matches the condition. */
-    public synchronized boolean any(Predicate<K> condition) {
-        forgetOld(nanos.getAsLong());
+    public synchronized boolean anyKeyMatches(Predicate<K> condition) {
+        evictExpired(nanos.getAsLong());
         return items.keySet().stream().anyMatch(condition);
     }
 

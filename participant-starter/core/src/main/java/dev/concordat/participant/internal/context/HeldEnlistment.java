@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface HeldEnlistment {
 
     /** How an enlistment ends. */
-    enum End {
+    enum Outcome {
         /** The scope's work is kept. */
         KEPT,
         /** The scope's work is rolled back, and that of other scopes is kept. */
@@ -24,17 +24,17 @@ public interface HeldEnlistment {
      *
      * @param detail the reason, if the vote is a refusal
      */
-    record Voted(BranchId branch, Vote vote, @Nullable String detail) {}
+    record VoteResult(BranchId branch, Vote vote, @Nullable String detail) {}
 
     /**
      * Ends the enlistment, keeps its work and prepares the whole held transaction, because no further calls will join
      * it.
      */
-    Voted vote();
+    VoteResult vote();
 
     /**
      * Ends the enlistment. Never throws because of a lost connection: work that cannot be rolled back then cannot
      * commit either.
      */
-    void end(End how);
+    void end(Outcome outcome);
 }

@@ -15,15 +15,15 @@ final class HeldEnlistments {
         enlistments.addLast(enlistment);
     }
 
-    List<HeldEnlistment.Voted> prepareAll() {
-        List<HeldEnlistment.Voted> votes = new ArrayList<>();
+    List<HeldEnlistment.VoteResult> prepareAll() {
+        List<HeldEnlistment.VoteResult> votes = new ArrayList<>();
         for (HeldEnlistment last = pollLast(); last != null; last = pollLast()) {
             votes.add(last.vote());
         }
         return votes;
     }
 
-    void endAll(HeldEnlistment.End result) {
+    void endAll(HeldEnlistment.Outcome result) {
         for (HeldEnlistment last = pollLast(); last != null; last = pollLast()) {
             last.end(result);
         }

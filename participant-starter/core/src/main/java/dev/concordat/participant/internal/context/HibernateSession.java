@@ -38,11 +38,11 @@ record HibernateSession(SessionImplementor session) {
 
     /** Uses reflection, because plain Hibernate's {@code SessionHolder} is in different packages in Spring 6 and 7. */
     static EntityManagerHolder holderLike(EntityManagerHolder original, EntityManager opened) {
-        Constructor<? extends EntityManagerHolder> ofSession =
+        Constructor<? extends EntityManagerHolder> constructor =
                 ClassUtils.getConstructorIfAvailable(original.getClass(), Session.class);
-        return ofSession == null
+        return constructor == null
                 ? new EntityManagerHolder(opened)
-                : BeanUtils.instantiateClass(ofSession, opened.unwrap(Session.class));
+                : BeanUtils.instantiateClass(constructor, opened.unwrap(Session.class));
     }
 
     /** Whether it manages an entity in the arguments, belongs to the current tenant and has nothing to flush. */
@@ -68,7 +68,7 @@ record HibernateSession(SessionImplementor session) {
     }
 
     /** Whether it manages an entity in the value of which the other context has no copy. */
-    boolean managesWithout(@Nullable Object value, EntityManager other) {
+    boolean managesExclusively(@Nullable Object value, EntityManager other) {
         return entities(value).anyMatch(key -> !other.unwrap(SessionImplementor.class)
                 .getPersistenceContext()
                 .containsEntity(key));

@@ -34,7 +34,7 @@ public final class IndependentPackages {
             ClassUtils.isPresent(SHEDLOCK, IndependentPackages.class.getClassLoader());
 
     /** Frames between the code that uses a database and the starter. */
-    private static final List<String> PLUMBING = List.of(
+    private static final List<String> FRAMEWORK_PACKAGES = List.of(
             "dev.concordat.participant.internal.context",
             "dev.concordat.participant.internal.jdbc",
             "dev.concordat.participant.internal.resource",
@@ -59,10 +59,10 @@ public final class IndependentPackages {
 
     private final List<String> packages;
     private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-    private final ClassValue<Boolean> plumbing = new ClassValue<>() {
+    private final ClassValue<Boolean> frameworkClasses = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return type.getName().contains("$$") || isIn(PLUMBING, type.getName());
+            return type.getName().contains("$$") || isIn(FRAMEWORK_PACKAGES, type.getName());
         }
     };
 
@@ -80,14 +80,14 @@ public final class IndependentPackages {
      *
      * @param name of the transaction: the annotated method, or empty for a template
      */
-    boolean begins(String name) {
+    boolean ownsTransaction(String name) {
         // The methods of a Spring Data repository are named after Spring Data's own class.
-        return (name.isEmpty() || isIn(PLUMBING, name)) ? isCaller() : isIn(packages, name);
+        return (name.isEmpty() || isIn(FRAMEWORK_PACKAGES, name)) ? isCaller() : isIn(packages, name);
     }
 
     /** Whether the nearest caller outside the data access frameworks is listed. */
     public boolean isCaller() {
-        return isNearest(plumbing::get, packages);
+        return isNearestCallerIn(frameworkClasses::get, packages);
     }
 
     /**
@@ -95,16 +95,16 @@ public final class IndependentPackages {
      * manager or template, which need not be beans.
      */
     public boolean acquiresConnectionFrom(Class<?> source) {
-        return isNearest(
+        return isNearestCallerIn(
                         type -> type == IndependentPackages.class
                                 || source.isAssignableFrom(type)
                                 || TransactionManager.class.isAssignableFrom(type)
                                 || TransactionOperations.class.isAssignableFrom(type),
                         packages)
-                || (SHEDLOCK_PRESENT && isNearest(plumbing::get, List.of(SHEDLOCK)));
+                || (SHEDLOCK_PRESENT && isNearestCallerIn(frameworkClasses::get, List.of(SHEDLOCK)));
     }
 
-    private boolean isNearest(Predicate<Class<?>> skipped, List<String> names) {
+    private boolean isNearestCallerIn(Predicate<Class<?>> skipped, List<String> names) {
         return stack.walk(frames -> frames.limit(MAX_FRAMES)
                 .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
                 .filter(skipped.negate())

@@ -19,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class IndependentSessionListener implements TransactionExecutionListener {
 
     private final ResourceTransactionManager manager;
-    private final Map<TransactionExecution, EntityManagerHolder> beginning = new ConcurrentHashMap<>();
+    private final Map<TransactionExecution, EntityManagerHolder> suspendedHolders = new ConcurrentHashMap<>();
 
     public IndependentSessionListener(ResourceTransactionManager manager) {
         this.manager = manager;
@@ -28,14 +28,14 @@ public final class IndependentSessionListener implements TransactionExecutionLis
     @Override
     public void beforeBegin(TransactionExecution transaction) {
         EntityManagerHolder original =
-                needsOwnSession() ? SuspendedEntityManager.idle(manager.getResourceFactory()) : null;
+                needsOwnSession() ? SuspendedEntityManager.idleHolder(manager.getResourceFactory()) : null;
         HibernateSession session = original == null ? null : HibernateSession.of(original);
         if (original != null && session != null) {
             session.releaseConnection();
             // The manager has looked the holder up already. It opens a new session if the holder is marked as in use.
             original.setSynchronizedWithTransaction(true);
             TransactionSynchronizationManager.unbindResource(manager.getResourceFactory());
-            beginning.put(transaction, original);
+            suspendedHolders.put(transaction, original);
         }
     }
 
@@ -43,15 +43,15 @@ public final class IndependentSessionListener implements TransactionExecutionLis
     private static boolean needsOwnSession() {
         BranchScope scope = BranchScope.current().orElse(null);
         return scope != null
-                && (RequiresNew.isOfCall(scope) || !RequiresNew.isAskedIn(scope))
+                && (RequiresNew.isIncomingCall(scope) || !RequiresNew.isRequestedIn(scope))
                 && LocalTransactions.innermost()
-                        .filter(begun -> begun.isIndependent() && !begun.isTccTry())
+                        .filter(local -> local.isIndependent() && !local.isTccTry())
                         .isPresent();
     }
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
-        EntityManagerHolder original = beginning.remove(transaction);
+        EntityManagerHolder original = suspendedHolders.remove(transaction);
         if (original == null) {
             return;
         }

@@ -17,27 +17,27 @@ import org.springframework.transaction.TransactionStatus;
  */
 public final class LocalTransactions implements TransactionExecutionListener {
 
-    private static final ThreadLocal<@Nullable Deque<Begun>> BEGUN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Deque<LocalTransaction>> STACK = new ThreadLocal<>();
 
-    private final BooleanSupplier takesPart;
-    private final boolean queues;
+    private final BooleanSupplier participates;
+    private final boolean defersStatements;
     private final IndependentPackages independentPackages;
 
     /**
      * Creates the listener for one transaction manager.
      *
-     * @param takesPart whether the manager's transactions participate in global transactions; evaluated at a rollback
-     * @param queues whether the manager may send statements long after the application requested the work, as JPA does
+     * @param participates whether the manager's transactions participate in global transactions; evaluated at a rollback
+     * @param defersStatements whether the manager may send statements long after the application requested the work, as JPA does
      */
-    public LocalTransactions(BooleanSupplier takesPart, boolean queues) {
-        this(takesPart, queues, IndependentPackages.DEFAULTS);
+    public LocalTransactions(BooleanSupplier participates, boolean defersStatements) {
+        this(participates, defersStatements, IndependentPackages.DEFAULTS);
     }
 
     /** Creates the listener for one transaction manager, with the packages whose transactions are never branches. */
-    public LocalTransactions(BooleanSupplier takesPart, boolean queues, IndependentPackages independentPackages) {
+    public LocalTransactions(BooleanSupplier participates, boolean defersStatements, IndependentPackages independentPackages) {
         this.independentPackages = independentPackages;
-        this.takesPart = takesPart;
-        this.queues = queues;
+        this.participates = participates;
+        this.defersStatements = defersStatements;
     }
 
     /** A write that must follow all others of a local transaction. */
@@ -47,31 +47,31 @@ public final class LocalTransactions implements TransactionExecutionListener {
         void write();
 
         /** Called when the local transaction has ended, whether or not {@link #write} ran. A failed commit counts as false. */
-        void completed(boolean committed);
+        void onCompleted(boolean committed);
     }
 
     /** A local transaction that Spring has begun. */
-    public static final class Begun {
+    public static final class LocalTransaction {
 
         private final LocalTransactions manager;
         private final TransactionExecution execution;
         private final @Nullable BranchScope scope;
         private final boolean tccTry = TccCalls.isBeginningTry();
         private final boolean independent;
-        private final int standingBefore;
-        private boolean ending;
+        private final int initialWorkCount;
+        private boolean completing;
         private boolean committing;
         private final List<LastWrite> lastWrites = new ArrayList<>(0);
 
-        private Begun(LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
+        private LocalTransaction(LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
             this.manager = manager;
             this.execution = execution;
             this.scope = scope;
             this.independent = tccTry
-                    || stack().stream().anyMatch(this::isSuspended)
-                    || (RequiresNew.isAskedIn(scope) && !isPartOfWhatIsThere())
-                    || (scope != null && manager.independentPackages.begins(execution.getTransactionName()));
-            this.standingBefore = scope == null ? 0 : scope.branches().standing();
+                    || stack().stream().anyMatch(this::suspends)
+                    || (RequiresNew.isRequestedIn(scope) && !belongsToGlobalTransaction())
+                    || (scope != null && manager.independentPackages.ownsTransaction(execution.getTransactionName()));
+            this.initialWorkCount = scope == null ? 0 : scope.branches().workCount();
         }
 
         /**
@@ -80,20 +80,20 @@ public final class LocalTransactions implements TransactionExecutionListener {
          * transaction of an incoming call belongs to the caller's transaction, however the method is declared. One that
          * an after-rollback callback begins does not.
          */
-        private boolean isPartOfWhatIsThere() {
-            List<Begun> ended = stack().stream().filter(this::isAfter).toList();
+        private boolean belongsToGlobalTransaction() {
+            List<LocalTransaction> ended = stack().stream().filter(this::isInCallbackOf).toList();
             return ended.isEmpty()
-                    ? RequiresNew.isOfCall(scope)
-                    : ended.stream().anyMatch(each -> each.committing);
+                    ? RequiresNew.isIncomingCall(scope)
+                    : ended.stream().anyMatch(local -> local.committing);
         }
 
         /** A transaction that is already running its completion callbacks does not count as suspended. */
-        private boolean isSuspended(Begun outer) {
-            return outer.manager == manager && outer.scope == scope && !outer.ending && !outer.execution.isCompleted();
+        private boolean suspends(LocalTransaction outer) {
+            return outer.manager == manager && outer.scope == scope && !outer.completing && !outer.execution.isCompleted();
         }
 
-        private boolean isAfter(Begun ended) {
-            return ended.manager == manager && ended.scope == scope && ended.ending;
+        private boolean isInCallbackOf(LocalTransaction ended) {
+            return ended.manager == manager && ended.scope == scope && ended.completing;
         }
 
         /**
@@ -117,8 +117,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         /** Whether its commit or rollback has started, so that it accepts no more work. */
-        public boolean isEnding() {
-            return ending;
+        public boolean isCompleting() {
+            return completing;
         }
 
         /** Returns Spring's status of this transaction. */
@@ -132,7 +132,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         /** Adds a write to the end of this transaction. */
-        public void writeLast(LastWrite write) {
+        public void addLastWrite(LastWrite write) {
             lastWrites.add(write);
         }
 
@@ -143,10 +143,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
             lastWrites.forEach(LastWrite::write);
         }
 
-        private void hasCommitted() {
-            lastWrites.forEach(write -> write.completed(true));
-            if (scope != null && !independent && scope.branches().misses()) {
-                scope.branches().succeeded(LocalWorks.current());
+        private void onCommit() {
+            lastWrites.forEach(write -> write.onCompleted(true));
+            if (scope != null && !independent && scope.branches().hasMissingWork()) {
+                scope.branches().recordLocalCommit(LocalWorkResolver.current());
             }
         }
 
@@ -155,33 +155,33 @@ public final class LocalTransactions implements TransactionExecutionListener {
          * although no branch was opened. If statements are sent immediately, work is missing only if a branch or a call
          * was recorded during this transaction.
          */
-        private void isRolledBack() {
-            lastWrites.forEach(write -> write.completed(false));
+        private void onRollback() {
+            lastWrites.forEach(write -> write.onCompleted(false));
             if (scope != null
                     && !independent
-                    && (manager.queues || scope.branches().standing() > standingBefore)
-                    && manager.takesPart.getAsBoolean()) {
-                scope.branches().rolledBack(LocalWorks.current());
+                    && (manager.defersStatements || scope.branches().workCount() > initialWorkCount)
+                    && manager.participates.getAsBoolean()) {
+                scope.branches().recordRollback(LocalWorkResolver.current());
             }
         }
     }
 
-    private static Deque<Begun> stack() {
-        Deque<Begun> begun = BEGUN.get();
-        return begun == null ? new ArrayDeque<>() : begun;
+    private static Deque<LocalTransaction> stack() {
+        Deque<LocalTransaction> transactions = STACK.get();
+        return transactions == null ? new ArrayDeque<>() : transactions;
     }
 
     /** Returns the current thread's active local transaction, if any. */
-    public static Optional<Begun> innermost() {
-        Deque<Begun> begun = BEGUN.get();
-        if (begun == null) {
+    public static Optional<LocalTransaction> innermost() {
+        Deque<LocalTransaction> transactions = STACK.get();
+        if (transactions == null) {
             return Optional.empty();
         }
         // Drop transactions that completed without an event, which happens if their manager throws.
-        while (!begun.isEmpty() && !begun.getLast().isActive()) {
-            begun.removeLast();
+        while (!transactions.isEmpty() && !transactions.getLast().isActive()) {
+            transactions.removeLast();
         }
-        return Optional.ofNullable(begun.peekLast());
+        return Optional.ofNullable(transactions.peekLast());
     }
 
     @Override
@@ -190,56 +190,56 @@ public final class LocalTransactions implements TransactionExecutionListener {
         if (!transaction.isNewTransaction() || transaction.isNested()) {
             return;
         }
-        Optional<Begun> unused = innermost();
-        Deque<Begun> begun = stack();
-        begun.addLast(new Begun(this, transaction, BranchScope.current().orElse(null)));
-        BEGUN.set(begun);
+        Optional<LocalTransaction> unused = innermost();
+        Deque<LocalTransaction> transactions = stack();
+        transactions.addLast(new LocalTransaction(this, transaction, BranchScope.current().orElse(null)));
+        STACK.set(transactions);
     }
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
         if (beginFailure != null) {
-            Optional<Begun> unused = remove(transaction);
+            Optional<LocalTransaction> unused = remove(transaction);
         }
     }
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        innermost().filter(begun -> begun.execution.equals(transaction)).ifPresent(Begun::runLastWrites);
-        ending(transaction, true);
+        innermost().filter(local -> local.execution.equals(transaction)).ifPresent(LocalTransaction::runLastWrites);
+        markCompleting(transaction, true);
     }
 
     @Override
     public void beforeRollback(TransactionExecution transaction) {
-        ending(transaction, false);
+        markCompleting(transaction, false);
     }
 
-    private static void ending(TransactionExecution transaction, boolean committing) {
-        stack().stream().filter(each -> each.execution.equals(transaction)).forEach(each -> {
-            each.ending = true;
-            each.committing = committing;
+    private static void markCompleting(TransactionExecution transaction, boolean committing) {
+        stack().stream().filter(local -> local.execution.equals(transaction)).forEach(local -> {
+            local.completing = true;
+            local.committing = committing;
         });
     }
 
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-        remove(transaction).ifPresent(commitFailure == null ? Begun::hasCommitted : Begun::isRolledBack);
+        remove(transaction).ifPresent(commitFailure == null ? LocalTransaction::onCommit : LocalTransaction::onRollback);
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
-        remove(transaction).ifPresent(Begun::isRolledBack);
+        remove(transaction).ifPresent(LocalTransaction::onRollback);
     }
 
     /** Returns empty for a savepoint. */
-    private static Optional<Begun> remove(TransactionExecution transaction) {
-        Deque<Begun> begun = stack();
-        Optional<Begun> ended = begun.stream()
-                .filter(each -> each.execution.equals(transaction))
+    private static Optional<LocalTransaction> remove(TransactionExecution transaction) {
+        Deque<LocalTransaction> transactions = stack();
+        Optional<LocalTransaction> ended = transactions.stream()
+                .filter(local -> local.execution.equals(transaction))
                 .findFirst();
-        ended.ifPresent(begun::remove);
-        if (begun.isEmpty()) {
-            BEGUN.remove();
+        ended.ifPresent(transactions::remove);
+        if (transactions.isEmpty()) {
+            STACK.remove();
         }
         return ended;
     }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 final class OpenTasks {
 
     /** The polling interval for tasks that are canceled before they start, which send no signal. */
-    private static final long LOOK_FOR_CANCELLED = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long CANCEL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -32,7 +32,7 @@ final class OpenTasks {
     }
 
     /** Returns whether any task was ever submitted. */
-    boolean wereThere() {
+    boolean wasUsed() {
         lock.lock();
         try {
             return used;
@@ -42,10 +42,10 @@ final class OpenTasks {
     }
 
     /** Marks all open tasks as having done transactional work, because it is unknown which of them did. */
-    void anyHasWorked() {
+    void markAllParticipating() {
         lock.lock();
         try {
-            open.forEach(ContextSnapshot::hasWorked);
+            open.forEach(ContextSnapshot::markParticipating);
         } finally {
             lock.unlock();
         }
@@ -74,27 +74,27 @@ final class OpenTasks {
             if (closed) {
                 return List.of();
             }
-            List<ContextSnapshot> others = others();
-            long left = nanosLeft.getAsLong();
-            while (!others.isEmpty() && left > 0) {
-                long unused = changed.awaitNanos(Math.min(left, LOOK_FOR_CANCELLED));
-                others = others();
-                left = nanosLeft.getAsLong();
+            List<ContextSnapshot> otherTasks = otherTasks();
+            long remaining = nanosLeft.getAsLong();
+            while (!otherTasks.isEmpty() && remaining > 0) {
+                long unused = changed.awaitNanos(Math.min(remaining, CANCEL_POLL_NANOS));
+                otherTasks = otherTasks();
+                remaining = nanosLeft.getAsLong();
             }
-            return others;
+            return otherTasks;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return others();
+            return otherTasks();
         } finally {
             closed = true;
             lock.unlock();
         }
     }
 
-    private List<ContextSnapshot> others() {
+    private List<ContextSnapshot> otherTasks() {
         open.removeIf(ContextSnapshot::isCancelled);
         return open.stream()
-                .filter(task -> !task.isOfThread(Thread.currentThread()))
+                .filter(task -> !task.isRunningOn(Thread.currentThread()))
                 .toList();
     }
 }

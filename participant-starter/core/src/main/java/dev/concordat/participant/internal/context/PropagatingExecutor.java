@@ -19,16 +19,16 @@ public final class PropagatingExecutor extends AbstractExecutorService {
     }
 
     /** A task with its captured context. */
-    private record Task(ContextSnapshot handOver, Runnable work) implements Runnable {
+    private record Task(ContextSnapshot snapshot, Runnable work) implements Runnable {
         @Override
         public void run() {
-            BranchScope.Binding binding = handOver.beginTask();
+            BranchScope.Binding binding = snapshot.beginTask();
             try {
                 work.run();
-            } catch (Throwable unheard) {
+            } catch (Throwable failure) {
                 // A task with a future does not get here, because the future stores its failure.
-                handOver.failed(unheard);
-                throw unheard;
+                snapshot.onUncaughtFailure(failure);
+                throw failure;
             } finally {
                 binding.close();
             }
@@ -39,9 +39,9 @@ public final class PropagatingExecutor extends AbstractExecutorService {
      * Wraps the task with the current thread's scope, for an executor whose tasks are all wrapped by this method.
      * Returns the task unchanged if there is no scope.
      */
-    public static Runnable task(Runnable work) {
+    public static Runnable wrap(Runnable work) {
         return ContextSnapshot.capture()
-                .<Runnable>map(handOver -> new Task(handOver, work))
+                .<Runnable>map(snapshot -> new Task(snapshot, work))
                 .orElse(work);
     }
 
@@ -49,12 +49,12 @@ public final class PropagatingExecutor extends AbstractExecutorService {
      * Wraps a task that is scheduled for later. It runs outside the current thread's scope, and its writes are rejected
      * while that scope is open.
      */
-    public static Runnable later(Runnable work) {
+    public static Runnable wrapScheduled(Runnable work) {
         Optional<BranchScope> scope = BranchScope.current();
         if (scope.isEmpty()) {
             return work;
         }
-        WeakReference<BranchScope> origin = scope.get().mark();
+        WeakReference<BranchScope> origin = scope.get().weakReference();
         return () -> {
             BranchScope.Binding binding = ThreadBinding.push(null, origin, null);
             try {
@@ -67,22 +67,22 @@ public final class PropagatingExecutor extends AbstractExecutorService {
 
     /** Submits a task to an executor with the current thread's scope. */
     public static void execute(Executor executor, Runnable work) {
-        Runnable task = task(work);
+        Runnable task = wrap(work);
         // Unbind the scope, so that a thread that the executor starts now does not count as a stray thread.
-        BranchScope.Binding outside = BranchScope.bindNone();
+        BranchScope.Binding unbound = BranchScope.bindNone();
         try {
             executor.execute(task);
         } catch (RuntimeException | Error rejected) {
             drop(task);
             throw rejected;
         } finally {
-            outside.close();
+            unbound.close();
         }
     }
 
     private static void drop(Runnable task) {
-        if (task instanceof Task carried) {
-            carried.handOver().drop();
+        if (task instanceof Task wrapped) {
+            wrapped.snapshot().drop();
         }
     }
 
@@ -98,9 +98,9 @@ public final class PropagatingExecutor extends AbstractExecutorService {
 
     @Override
     public List<Runnable> shutdownNow() {
-        List<Runnable> never = target.shutdownNow();
-        never.forEach(PropagatingExecutor::drop);
-        return never;
+        List<Runnable> unstarted = target.shutdownNow();
+        unstarted.forEach(PropagatingExecutor::drop);
+        return unstarted;
     }
 
     @Override

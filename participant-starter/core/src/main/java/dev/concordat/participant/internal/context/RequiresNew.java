@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequiresNew {
 
-    private static final ThreadLocal<@Nullable BranchScope> ASKED_IN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable BranchScope> REQUESTED_IN = new ThreadLocal<>();
 
     private RequiresNew() {}
 
@@ -16,7 +16,7 @@ public final class RequiresNew {
      * Marks transactions that begin before the result is closed as independent of the thread's current scope. A scope
      * that begins after this call belongs to the same method, so the method's work stays part of it.
      */
-    public static Asked isAsked() {
+    public static Mark mark() {
         return set(BranchScope.current().orElse(null));
     }
 
@@ -24,39 +24,39 @@ public final class RequiresNew {
      * Clears the mark until the result is closed. The marked transaction has begun, and the mark must not apply to
      * others that begin inside it.
      */
-    public static Asked isNotAsked() {
+    public static Mark clearMark() {
         return set(null);
     }
 
-    private static Asked set(@Nullable BranchScope scope) {
-        BranchScope before = ASKED_IN.get();
+    private static Mark set(@Nullable BranchScope scope) {
+        BranchScope previous = REQUESTED_IN.get();
         put(scope);
-        return () -> put(before);
+        return () -> put(previous);
     }
 
     private static void put(@Nullable BranchScope scope) {
         if (scope == null) {
-            ASKED_IN.remove();
+            REQUESTED_IN.remove();
         } else {
-            ASKED_IN.set(scope);
+            REQUESTED_IN.set(scope);
         }
     }
 
-    static boolean isAskedIn(@Nullable BranchScope scope) {
-        return scope != null && ASKED_IN.get() == scope;
+    static boolean isRequestedIn(@Nullable BranchScope scope) {
+        return scope != null && REQUESTED_IN.get() == scope;
     }
 
     /**
      * Returns whether the scope belongs to an incoming call. The caller has made that call part of its transaction, and
      * has no control over how this service declares its methods.
      */
-    public static boolean isOfCall(@Nullable BranchScope scope) {
-        return scope != null && scope.branches().own().isPresent();
+    public static boolean isIncomingCall(@Nullable BranchScope scope) {
+        return scope != null && scope.branches().ownBranch().isPresent();
     }
 
     /** Restores the previous mark when closed. Close it on the thread that created it. */
     @FunctionalInterface
-    public interface Asked extends AutoCloseable {
+    public interface Mark extends AutoCloseable {
         @Override
         void close();
     }

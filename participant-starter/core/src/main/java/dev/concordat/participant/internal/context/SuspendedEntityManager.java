@@ -18,7 +18,7 @@ record SuspendedEntityManager(
         List<EntitySnapshot> snapshots) {
 
     /** Returns the context under this resource key, unless it is part of a transaction, in which case Spring suspends it. */
-    static @Nullable EntityManagerHolder idle(Object key) {
+    static @Nullable EntityManagerHolder idleHolder(Object key) {
         return TransactionSynchronizationManager.getResource(key) instanceof EntityManagerHolder holder
                         && !holder.isSynchronizedWithTransaction()
                         && holder.getEntityManager().isOpen()
@@ -27,7 +27,7 @@ record SuspendedEntityManager(
     }
 
     static Optional<SuspendedEntityManager> replace(Object key, @Nullable Object[] arguments) {
-        EntityManagerHolder original = idle(key);
+        EntityManagerHolder original = idleHolder(key);
         if (original == null || !(key instanceof EntityManagerFactory factory)) {
             return Optional.empty();
         }
@@ -55,8 +55,8 @@ record SuspendedEntityManager(
     boolean isOnlyManagerOf(@Nullable Object value) {
         HibernateSession session = hibernate(original);
         return session != null
-                && (session.managesWithout(value, replacement.getEntityManager())
-                        || session.managesWithout(changedEntitiesIn(value), replacement.getEntityManager()));
+                && (session.managesExclusively(value, replacement.getEntityManager())
+                        || session.managesExclusively(changedEntitiesIn(value), replacement.getEntityManager()));
     }
 
     private List<Object> changedEntitiesIn(@Nullable Object value) {

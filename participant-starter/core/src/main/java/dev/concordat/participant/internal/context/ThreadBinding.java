@@ -63,7 +63,7 @@ final class ThreadBinding implements BranchScope.Binding {
         ThreadBinding previous = CURRENT.get();
         ThreadBinding binding =
                 new ThreadBinding(scope, previous, previous == null ? null : STARTED_IN.get(), snapshot);
-        set(binding, scope.mark());
+        set(binding, scope.weakReference());
         return binding;
     }
 
@@ -84,7 +84,7 @@ final class ThreadBinding implements BranchScope.Binding {
         } else {
             ContextSnapshot snapshot = ContextSnapshot.ofLibrary(target);
             snapshot.start();
-            binding = push(target, target.mark(), snapshot);
+            binding = push(target, target.weakReference(), snapshot);
         }
         binding.adopted = true;
     }

@@ -20,7 +20,7 @@ public record WriteGuard<E extends RuntimeException>(
 
     /** Rejects work on a stray thread, and marks the transaction rollback-only: its own thread may never see the exception. */
     public void rejectStrayThread() {
-        BranchScope.strayedFrom().ifPresent(scope -> {
+        BranchScope.strayThreadOrigin().ifPresent(scope -> {
             String thread = Thread.currentThread().getName();
             if (scope.isReadOnly()) {
                 throw rejectWrite(scope, "thread '" + thread + "' tried to write", null);
@@ -39,7 +39,7 @@ public record WriteGuard<E extends RuntimeException>(
      * @return the exception to throw
      */
     public E rejectWrite(BranchScope scope, String description, @Nullable Throwable cause) {
-        scope.branches().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, description));
+        scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, description));
         return readOnlyWrite.create(scope.transaction(), BranchScope.explainRejection(description), cause);
     }
 

@@ -23,7 +23,7 @@ final class CallbackMonitor {
     private volatile boolean suspicious;
 
     private volatile boolean suspiciousBefore;
-    private volatile int rejectedWith;
+    private volatile int rejectionStatus;
     private volatile @Nullable String problem;
 
     /**
@@ -37,17 +37,17 @@ final class CallbackMonitor {
     }
 
     /** Records the status that a request to a callback path got. */
-    void received(int status) {
+    void onCallback(int status) {
         if (status == OK) {
             clear();
         } else {
-            rejectedWith = status;
+            rejectionStatus = status;
             suspicious = true;
         }
     }
 
     /** Records that a branch was finished here without a callback, which should therefore follow. */
-    void expect() {
+    void expectCallback() {
         suspicious = true;
     }
 
@@ -58,15 +58,15 @@ final class CallbackMonitor {
 
     /** Determines the cause if no callback has succeeded since the previous check. */
     void check(String url) {
-        boolean lasting = suspicious && suspiciousBefore;
+        boolean persistent = suspicious && suspiciousBefore;
         suspiciousBefore = suspicious;
-        if (!lasting) {
+        if (!persistent) {
             return;
         }
         if (!hasBacklog.getAsBoolean()) {
             clear();
         } else if (problem == null) {
-            String cause = cause(rejectedWith == 0 ? probe.applyAsInt(url) : rejectedWith);
+            String cause = cause(rejectionStatus == 0 ? probe.applyAsInt(url) : rejectionStatus);
             if (cause != null && suspicious) {
                 problem = "callbacks to " + url + " fail " + cause;
                 LOG.error(
@@ -79,7 +79,7 @@ final class CallbackMonitor {
     void clear() {
         suspicious = false;
         suspiciousBefore = false;
-        rejectedWith = 0;
+        rejectionStatus = 0;
         problem = null;
     }
 

@@ -1,14 +1,14 @@
 package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.Backlog;
+import dev.concordat.participant.internal.client.ParticipantBacklog;
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LeaseReply.Kind;
 import dev.concordat.participant.internal.client.PollClient;
 import dev.concordat.participant.internal.cluster.Cluster;
-import dev.concordat.participant.internal.delivery.Delivery.Settings;
-import dev.concordat.participant.internal.delivery.Delivery.Status;
+import dev.concordat.participant.internal.delivery.OrderDelivery.Settings;
+import dev.concordat.participant.internal.delivery.OrderDelivery.Status;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
@@ -32,7 +32,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ClusterDelivery {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OrderDelivery.class);
     private static final Duration BUDGET = Duration.ofSeconds(1);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -43,10 +43,10 @@ final class ClusterDelivery {
     private final CallbackMonitor monitor;
     private final ShutdownDrain drain;
     private final BackgroundWork work = new BackgroundWork(2);
-    private final CountDownLatch attempted = new CountDownLatch(1);
+    private final CountDownLatch firstRenewal = new CountDownLatch(1);
 
     /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
-    private volatile @Nullable Kind accepted;
+    private volatile @Nullable Kind registrationKind;
 
     private volatile boolean drainTimedOut;
     private boolean stopped;
@@ -61,14 +61,14 @@ final class ClusterDelivery {
         this.settings = settings;
         this.lease = lease;
         CoordinatorClient coordinators = cluster.client();
-        this.executor = new OrderExecutor(phaseTwo, cluster.owner(true), settings.channel(), observations);
+        this.executor = new OrderExecutor(phaseTwo, cluster.asOwner(true), settings.channel(), observations);
         PollClient polls = coordinators.polls();
         this.poller = new OrderPoller(polls, settings.participant(), settings.channel(), executor::execute);
         polls.onNewLeader(poller::reconnect);
-        Supplier<Optional<Backlog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
+        Supplier<Optional<ParticipantBacklog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
         SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
         this.monitor = new CallbackMonitor(
-                () -> backlog.get().filter(known -> known.branches() > 0).isPresent(),
+                () -> backlog.get().filter(reported -> reported.branches() > 0).isPresent(),
                 url -> probe.obtain().post(url, cluster.id()));
         this.drain = new ShutdownDrain(
                 () -> resource.inDoubt().stream()
@@ -87,42 +87,42 @@ final class ClusterDelivery {
     }
 
     /** Renews the lease in the background now, because its terms have changed. */
-    synchronized void renewSoon() {
+    synchronized void renewAsync() {
         if (!stopped) {
-            work.once("renew the lease", this::renew);
+            work.submit("renew the lease", this::renew);
         }
     }
 
     /** Renews the lease on the calling thread, for a branch that is about to begin while the instance is not registered. */
     void renewForBranch() {
-        lease.look();
-        followLease();
+        lease.renewIfStale();
+        applyLeaseStatus();
     }
 
     private void renew() {
         lease.renew();
-        followLease();
+        applyLeaseStatus();
     }
 
     /** A cluster that has accepted a channel keeps supporting it, so polling is not stopped by a renewal that fails. */
-    private synchronized void followLease() {
+    private synchronized void applyLeaseStatus() {
         if (lease.status().isRegistered()) {
-            accepted = lease.status().kind();
+            registrationKind = lease.status().kind();
         }
-        attempted.countDown();
-        if (!stopped && polls()) {
+        firstRenewal.countDown();
+        if (!stopped && isPolling()) {
             monitor.clear();
             poller.start();
         }
     }
 
-    private boolean polls() {
-        return accepted == Kind.POLLING;
+    private boolean isPolling() {
+        return registrationKind == Kind.POLLING;
     }
 
     /** Whether the last registration that succeeded was for callbacks. */
     boolean receivesCallbacks() {
-        return accepted == Kind.CALLBACKS;
+        return registrationKind == Kind.CALLBACKS;
     }
 
     private void checkCallbacks() {
@@ -133,32 +133,32 @@ final class ClusterDelivery {
     }
 
     /** Records the status that a request to a callback path got. */
-    void callbackReceived(int status) {
-        monitor.received(status);
+    void onCallbackReceived(int status) {
+        monitor.onCallback(status);
     }
 
     /** Records that branches were finished after an inquiry, although a callback should have come first. */
-    void callbackMissed() {
-        monitor.expect();
+    void onCallbackMissed() {
+        monitor.expectCallback();
     }
 
     /** Records that a branch has been waiting for its order for a while. */
-    void orderIsLate() {
+    void onOrderOverdue() {
         poller.probe();
     }
 
     /**
      * Returns why the coordinators reject this instance's databases; null if they do not, or have not responded yet.
      *
-     * @param patience how long to keep trying, because the other instance may be dead with a lease that has not expired
+     * @param timeout how long to keep trying, because the other instance may be dead with a lease that has not expired
      */
     @Nullable
-    String lastingConflict(Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        if (!attempted.await(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
+    String awaitPersistentConflict(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        if (!firstRenewal.await(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
             return null;
         }
-        while (lease.status().kind() == Kind.CONFLICT && end - System.nanoTime() > 0) {
+        while (lease.status().kind() == Kind.CONFLICT && deadline - System.nanoTime() > 0) {
             Thread.sleep(CHECK_INTERVAL.toMillis());
             renew();
         }
@@ -167,15 +167,15 @@ final class ClusterDelivery {
     }
 
     /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
-    void beforeCommit(List<BranchKey> own) {
+    void beforeCommit(List<BranchKey> ownBranches) {
 
-        monitor.expect();
-        executor.expect(own);
+        monitor.expectCallback();
+        executor.expectOwnCommit(ownBranches);
     }
 
     /** Commits this instance's branches of a transaction that is decided to commit; returns whether that succeeded in time. */
-    boolean commitOwn(List<BranchKey> own, Duration within) {
-        return executor.commitOwn(own, within);
+    boolean commitOwn(List<BranchKey> ownBranches, Duration timeout) {
+        return executor.commitOwn(ownBranches, timeout);
     }
 
     Status status() {
@@ -194,17 +194,17 @@ final class ClusterDelivery {
     /** Deregisters an instance that depends on callbacks, before its web server stops. */
     void beforeWebServerStops() {
         if (lease.status().kind() == Kind.CALLBACKS) {
-            lease.end();
+            lease.close();
         }
     }
 
     /** Waits for the prepared branches, unless an earlier wait has used up its time. */
     void drain(Duration limit) {
-        if (drainTimedOut || accepted == null) {
+        if (drainTimedOut || registrationKind == null) {
             return;
         }
         try {
-            drainTimedOut = !drain.run(limit, polls());
+            drainTimedOut = !drain.run(limit, isPolling());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
@@ -217,7 +217,7 @@ final class ClusterDelivery {
         synchronized (this) {
             stopped = true;
         }
-        lease.end();
+        lease.close();
         work.close();
         try {
             poller.stop(BUDGET);

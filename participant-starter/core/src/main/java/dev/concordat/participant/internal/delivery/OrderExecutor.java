@@ -44,17 +44,17 @@ final class OrderExecutor {
     private static final int MAX_DETAIL = 500;
 
     /** The order follows the decision within milliseconds. A later one checks the evidence in the database. */
-    private static final Duration SHARED_FOR = Duration.ofSeconds(1);
+    private static final Duration SHARED_COMMIT_TTL = Duration.ofSeconds(1);
 
     private final PhaseTwo phaseTwo;
     private final OwningCluster cluster;
     private final String instance;
     private final ObservationRegistry observations;
     private final ExpiringCache<BranchKey, SharedCommit> shared =
-            new ExpiringCache<>(MAX_SHARED, SHARED_FOR, System::nanoTime);
+            new ExpiringCache<>(MAX_SHARED, SHARED_COMMIT_TTL, System::nanoTime);
 
     /** A commit that the first of two threads executes. */
-    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<OrderResult> answer) {}
+    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<OrderResult> result) {}
 
     /**
      * Creates an executor.
@@ -69,14 +69,14 @@ final class OrderExecutor {
     }
 
     /** Notes that this instance is about to request the commit of these branches of its own. */
-    void expect(List<BranchKey> branches) {
+    void expectOwnCommit(List<BranchKey> branches) {
         branches.forEach(key -> shared.put(key, new SharedCommit(new AtomicBoolean(), new CompletableFuture<>())));
     }
 
     /** Commits branches of a transaction that is decided; returns whether all of them are committed within the time. */
-    boolean commitOwn(List<BranchKey> branches, Duration within) {
-        return commit(branches, own -> phaseTwo.carryOut(Order.COMMIT, own, within), within).values().stream()
-                .allMatch(answer -> answer.result() == CommitResult.DONE);
+    boolean commitOwn(List<BranchKey> branches, Duration timeout) {
+        return commit(branches, ownBranches -> phaseTwo.execute(Order.COMMIT, ownBranches, timeout), timeout).values().stream()
+                .allMatch(result -> result.result() == CommitResult.DONE);
     }
 
     List<BranchResult> execute(PollOrder order) {
@@ -85,45 +85,45 @@ final class OrderExecutor {
                     + ", but the service polled cluster " + cluster.id());
         }
         List<BranchResult> results = new ArrayList<>();
-        observation(order).observe(() -> answers(order).forEach((key, answer) -> results.add(result(key, answer))));
+        observation(order).observe(() -> dispatch(order).forEach((key, result) -> results.add(toBranchResult(key, result))));
         return results;
     }
 
-    private Map<BranchKey, OrderResult> answers(PollOrder order) {
+    private Map<BranchKey, OrderResult> dispatch(PollOrder order) {
         Order action = Order.valueOf(order.action().toUpperCase(Locale.ROOT));
         List<BranchKey> branches = order.branches().stream()
                 .map(call -> cluster.key(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
                 .toList();
         if (order.instance() != null && !order.instance().equals(instance)) {
-            return phaseTwo.carryOutForAnother(action, branches);
+            return phaseTwo.executeForOtherInstance(action, branches);
         }
         return action == Order.COMMIT
-                ? commit(branches, own -> phaseTwo.carryOut(action, own), SHARED_FOR)
-                : phaseTwo.carryOut(action, branches);
+                ? commit(branches, ownBranches -> phaseTwo.execute(action, ownBranches), SHARED_COMMIT_TTL)
+                : phaseTwo.execute(action, branches);
     }
 
     private Map<BranchKey, OrderResult> commit(
             List<BranchKey> branches, Function<List<BranchKey>, Map<BranchKey, OrderResult>> work, Duration wait) {
-        long end = System.nanoTime() + wait.toNanos();
+        long deadline = System.nanoTime() + wait.toNanos();
         Map<BranchKey, SharedCommit> claimed = new HashMap<>();
         Map<BranchKey, SharedCommit> awaited = new HashMap<>();
         for (BranchKey key : branches) {
             shared.get(key)
                     .ifPresent(commit -> (commit.claimed().getAndSet(true) ? awaited : claimed).put(key, commit));
         }
-        Map<BranchKey, OrderResult> answers = new LinkedHashMap<>(work.apply(
+        Map<BranchKey, OrderResult> results = new LinkedHashMap<>(work.apply(
                 branches.stream().filter(key -> !awaited.containsKey(key)).toList()));
-        claimed.forEach((key, commit) -> commit.answer().complete(answers.get(key)));
+        claimed.forEach((key, commit) -> commit.result().complete(results.get(key)));
         awaited.forEach((key, commit) -> {
             shared.remove(key);
-            answers.put(key, await(commit.answer(), end));
+            results.put(key, await(commit.result(), deadline));
         });
-        return answers;
+        return results;
     }
 
-    private static OrderResult await(Future<OrderResult> answer, long end) {
+    private static OrderResult await(Future<OrderResult> result, long deadline) {
         try {
-            return answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return new OrderResult(CommitResult.RETRY, "the commit is still in progress");
         } catch (InterruptedException e) {
@@ -132,12 +132,12 @@ final class OrderExecutor {
         }
     }
 
-    private static BranchResult result(BranchKey key, OrderResult answer) {
-        String detail = answer.detail();
+    private static BranchResult toBranchResult(BranchKey key, OrderResult result) {
+        String detail = result.detail();
         return new BranchResult(
                 key.transaction().value(),
                 key.branch().value(),
-                answer.result().wireName(),
+                result.result().wireName(),
                 detail == null ? null : detail.substring(0, Math.min(detail.length(), MAX_DETAIL)));
     }
 

@@ -29,10 +29,10 @@ final class OrderPoller {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderPoller.class);
 
-    private static final int MOST_OPEN = 2;
+    private static final int MAX_OPEN_POLLS = 2;
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
     private static final long FIRST_PAUSE_MILLIS = 25;
-    private static final long LONGEST_PAUSE_MILLIS = 500;
+    private static final long MAX_PAUSE_MILLIS = 500;
 
     /** A leader change makes polls fail for less time than this. */
     private static final Duration FAILING_AFTER = Duration.ofSeconds(5);
@@ -45,10 +45,10 @@ final class OrderPoller {
     private final Map<Integer, Thread> threads = new HashMap<>();
 
     /** Slots whose poll is open at the current leader. */
-    private final Set<Integer> open = new HashSet<>();
+    private final Set<Integer> openSlots = new HashSet<>();
 
     /** Slots that execute an order or send its results. */
-    private final Set<Integer> working = new HashSet<>();
+    private final Set<Integer> busySlots = new HashSet<>();
 
     private boolean running;
     private long lastOrderAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
@@ -74,7 +74,7 @@ final class OrderPoller {
 
     /** Opens a poll at the new leader. Those at the old one may hang until they time out, and no longer count. */
     synchronized void reconnect() {
-        open.clear();
+        openSlots.clear();
         keepOneOpen();
     }
 
@@ -83,9 +83,9 @@ final class OrderPoller {
      * shows no error until it times out, and an order that was given to it is lost.
      */
     synchronized void probe() {
-        if (working.isEmpty() && !open.isEmpty() && System.nanoTime() - lastOrderAt > PROBE_TIMEOUT.toNanos()) {
+        if (busySlots.isEmpty() && !openSlots.isEmpty() && System.nanoTime() - lastOrderAt > PROBE_TIMEOUT.toNanos()) {
             freeSlot()
-                    .ifPresent(slot -> begin(
+                    .ifPresent(slot -> startSlot(
                             new PollRequest(participant.value(), channel, slot, PROBE_TIMEOUT, null, null, true)));
         }
     }
@@ -98,10 +98,10 @@ final class OrderPoller {
     /** Stops polling. Orders in progress have until the limit to finish and to send their results. */
     synchronized void stop(Duration limit) throws InterruptedException {
         running = false;
-        long end = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         try {
-            while (!working.isEmpty() && end - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            while (!busySlots.isEmpty() && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } finally {
             threads.values().forEach(Thread::interrupt);
@@ -110,10 +110,10 @@ final class OrderPoller {
     }
 
     private void keepOneOpen() {
-        if (open.isEmpty()) {
+        if (openSlots.isEmpty()) {
             freeSlot().ifPresent(slot -> {
-                begin(request(slot, true, null, null));
-                open.add(slot);
+                startSlot(request(slot, true, null, null));
+                openSlots.add(slot);
             });
         }
     }
@@ -124,7 +124,7 @@ final class OrderPoller {
                 .findFirst();
     }
 
-    private void begin(PollRequest first) {
+    private void startSlot(PollRequest first) {
         // The thread outlives the transaction that may start it, so it inherits no thread locals.
         Thread thread = new Thread(null, () -> run(first), "concordat-poll-" + first.slot(), 0, false);
         thread.setDaemon(true);
@@ -141,7 +141,7 @@ final class OrderPoller {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } finally {
-            ended(first.slot());
+            releaseSlot(first.slot());
         }
     }
 
@@ -152,18 +152,18 @@ final class OrderPoller {
         try {
             order = client.poll(request).order();
         } catch (IOException e) {
-            Thread.sleep(failed(e));
+            Thread.sleep(recordFailure(e));
             // The same slot polls again, which makes the leader redeliver an order that was lost with the response.
-            return retried(request);
+            return retryRequest(request);
         }
-        if (!received(slot, order != null, request.idle() != null)) {
+        if (!onResponse(slot, order != null, request.idle() != null)) {
             return order == null ? null : request(slot, false, order.id(), execute(order));
         }
         if (order == null) {
-            return request.timeout() != null && mayOpen(slot, 1) ? request(slot, true, null, null) : null;
+            return request.timeout() != null && tryOpen(slot, 1) ? request(slot, true, null, null) : null;
         }
         List<BranchResult> results = execute(order);
-        return request(slot, mayOpen(slot, MOST_OPEN), order.id(), results);
+        return request(slot, tryOpen(slot, MAX_OPEN_POLLS), order.id(), results);
     }
 
     private List<BranchResult> execute(PollOrder order) {
@@ -178,55 +178,55 @@ final class OrderPoller {
         }
     }
 
-    private PollRequest request(int slot, boolean waits, @Nullable String order, @Nullable List<BranchResult> results) {
+    private PollRequest request(int slot, boolean longPoll, @Nullable String order, @Nullable List<BranchResult> results) {
         return new PollRequest(
-                participant.value(), channel, slot, waits ? PollRequest.MAX_TIMEOUT : null, order, results);
+                participant.value(), channel, slot, longPoll ? PollRequest.MAX_TIMEOUT : null, order, results);
     }
 
     /** Returns whether polling goes on. */
-    private synchronized boolean received(int slot, boolean hasOrder, boolean probed) {
+    private synchronized boolean onResponse(int slot, boolean hasOrder, boolean probed) {
         if (problem != null) {
             LOG.info("Polling the coordinators for orders works again, participant={}", participant);
         }
         failures = 0;
         problem = null;
-        open.remove(slot);
+        openSlots.remove(slot);
         if (hasOrder) {
             lastOrderAt = System.nanoTime();
             if (probed) {
-                open.clear();
+                openSlots.clear();
             }
-            working.add(slot);
+            busySlots.add(slot);
             keepOneOpen();
         }
         return running;
     }
 
-    private synchronized boolean mayOpen(int slot, int limit) {
-        if (!running || open.size() >= limit) {
+    private synchronized boolean tryOpen(int slot, int limit) {
+        if (!running || openSlots.size() >= limit) {
             return false;
         }
-        open.add(slot);
-        working.remove(slot);
+        openSlots.add(slot);
+        busySlots.remove(slot);
         return true;
     }
 
     /** While no coordinator responds, one slot goes on trying; the orders of the others time out and are sent again. */
-    private synchronized @Nullable PollRequest retried(PollRequest request) {
-        open.remove(request.slot());
-        if (!running || request.idle() != null || (failures > client.nodes() * MOST_OPEN && !open.isEmpty())) {
+    private synchronized @Nullable PollRequest retryRequest(PollRequest request) {
+        openSlots.remove(request.slot());
+        if (!running || request.idle() != null || (failures > client.nodeCount() * MAX_OPEN_POLLS && !openSlots.isEmpty())) {
             return null;
         }
-        if (request.timeout() == null && failures <= client.nodes()) {
+        if (request.timeout() == null && failures <= client.nodeCount()) {
             return request;
         }
-        open.add(request.slot());
-        working.remove(request.slot());
+        openSlots.add(request.slot());
+        busySlots.remove(request.slot());
         return request(request.slot(), true, request.order(), request.results());
     }
 
     /** Returns the pause before the next attempt, which grows once every node has failed. */
-    private synchronized long failed(IOException failure) {
+    private synchronized long recordFailure(IOException failure) {
         if (failures++ == 0) {
             failingSince = System.nanoTime();
         }
@@ -239,16 +239,16 @@ final class OrderPoller {
                     participant,
                     problem);
         }
-        int rounds = Math.min(failures / client.nodes(), Byte.SIZE);
-        return failures == 1 || failures % client.nodes() != 0
+        int rounds = Math.min(failures / client.nodeCount(), Byte.SIZE);
+        return failures == 1 || failures % client.nodeCount() != 0
                 ? 0
-                : Math.min(FIRST_PAUSE_MILLIS << rounds, LONGEST_PAUSE_MILLIS);
+                : Math.min(FIRST_PAUSE_MILLIS << rounds, MAX_PAUSE_MILLIS);
     }
 
-    private synchronized void ended(int slot) {
+    private synchronized void releaseSlot(int slot) {
         threads.remove(slot);
-        open.remove(slot);
-        working.remove(slot);
+        openSlots.remove(slot);
+        busySlots.remove(slot);
         notifyAll();
         keepOneOpen();
     }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.Backlog;
+import dev.concordat.participant.internal.client.ParticipantBacklog;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,10 +16,10 @@ final class ShutdownDrain {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownDrain.class);
     private static final long FIRST_PAUSE_MILLIS = 20;
-    private static final long LONGEST_PAUSE_MILLIS = 250;
+    private static final long MAX_PAUSE_MILLIS = 250;
 
     private final Supplier<List<BranchKey>> inDoubt;
-    private final Supplier<Optional<Backlog>> backlog;
+    private final Supplier<Optional<ParticipantBacklog>> backlog;
     private final Runnable inquiry;
     private final List<String> ownNames;
 
@@ -31,7 +31,7 @@ final class ShutdownDrain {
      */
     ShutdownDrain(
             Supplier<List<BranchKey>> inDoubt,
-            Supplier<Optional<Backlog>> backlog,
+            Supplier<Optional<ParticipantBacklog>> backlog,
             Runnable inquiry,
             List<String> ownNames) {
         this.inDoubt = inDoubt;
@@ -43,23 +43,23 @@ final class ShutdownDrain {
     /**
      * Returns false if it gave up.
      *
-     * @param polls whether orders still arrive; callbacks do not, as the web server has stopped
+     * @param polling whether orders still arrive; callbacks do not, as the web server has stopped
      */
-    boolean run(Duration limit, boolean polls) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
+    boolean run(Duration limit, boolean polling) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
         // Other instances go on preparing in the same database; their later branches are not waited for.
         Set<BranchKey> waiting = prepared();
-        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
-            Optional<Backlog> known = waiting.isEmpty() && !polls ? Optional.empty() : backlog.get();
-            if (waiting.isEmpty() && known.filter(this::needsThisInstance).isEmpty()) {
+        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
+            Optional<ParticipantBacklog> reported = waiting.isEmpty() && !polling ? Optional.empty() : backlog.get();
+            if (waiting.isEmpty() && reported.filter(this::needsThisInstance).isEmpty()) {
                 return true;
             }
             // With polling, an order may come as soon as an election is over.
-            if ((known.isEmpty() && !polls) || System.nanoTime() - end > 0) {
+            if ((reported.isEmpty() && !polling) || System.nanoTime() - deadline > 0) {
                 break;
             }
             Thread.sleep(pause);
-            if (!polls) {
+            if (!polling) {
                 inquiry.run();
             }
             waiting.retainAll(prepared());
@@ -74,8 +74,8 @@ final class ShutdownDrain {
     }
 
     /** A branch that is committed here stays open at the coordinators until some instance confirms its order. */
-    private boolean needsThisInstance(Backlog known) {
-        return known.branches() > 0 && ownNames.containsAll(known.instances());
+    private boolean needsThisInstance(ParticipantBacklog reported) {
+        return reported.branches() > 0 && ownNames.containsAll(reported.instances());
     }
 
     private Set<BranchKey> prepared() {

@@ -21,24 +21,24 @@ final class TrustedHosts implements Predicate<URI> {
             Pattern.compile("((\\*\\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?|\\[[0-9a-f:]+])(:[0-9]{1,5})?");
 
     private final List<Predicate<URI>> entries;
-    private final boolean ownAuthority;
+    private final boolean customTrustStore;
 
     /**
      * Parses the entries, each {@code host[:port]}, {@code *.suffix[:port]} or a CIDR range.
      *
-     * @param ownAuthority whether certificates are verified against the service's own trust store. HTTPS is then
+     * @param customTrustStore whether certificates are verified against the service's own trust store. HTTPS is then
      *     required, and is enough if there are no entries
      * @throws IllegalArgumentException if an entry is malformed
      */
-    TrustedHosts(List<String> allowed, boolean ownAuthority) {
-        this.entries = (allowed.isEmpty() && !ownAuthority ? LOOPBACK : allowed)
+    TrustedHosts(List<String> allowed, boolean customTrustStore) {
+        this.entries = (allowed.isEmpty() && !customTrustStore ? LOOPBACK : allowed)
                 .stream().map(TrustedHosts::entry).toList();
-        this.ownAuthority = ownAuthority;
+        this.customTrustStore = customTrustStore;
     }
 
     @Override
     public boolean test(URI url) {
-        boolean scheme = "https".equals(url.getScheme()) || (!ownAuthority && "http".equals(url.getScheme()));
+        boolean scheme = "https".equals(url.getScheme()) || (!customTrustStore && "http".equals(url.getScheme()));
         return scheme
                 && url.getHost() != null
                 && url.getRawUserInfo() == null
@@ -48,12 +48,12 @@ final class TrustedHosts implements Predicate<URI> {
                 && (entries.isEmpty() || entries.stream().anyMatch(entry -> entry.test(url)));
     }
 
-    private static Predicate<URI> entry(String written) {
-        String text = written.strip().toLowerCase(Locale.ROOT);
+    private static Predicate<URI> entry(String configured) {
+        String text = configured.strip().toLowerCase(Locale.ROOT);
         try {
-            return text.contains("/") ? inRange(AddressRange.parse(text)) : named(text);
+            return text.contains("/") ? inRange(AddressRange.parse(text)) : hostMatcher(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("contains '" + written + "', but " + e.getMessage(), e);
+            throw new IllegalArgumentException("contains '" + configured + "', but " + e.getMessage(), e);
         }
     }
 
@@ -65,7 +65,7 @@ final class TrustedHosts implements Predicate<URI> {
         };
     }
 
-    private static Predicate<URI> named(String text) {
+    private static Predicate<URI> hostMatcher(String text) {
         if (!HOST.matcher(text).matches() || text.matches("\\*[0-9.:]+")) {
             throw new IllegalArgumentException("it is not a host pattern");
         }

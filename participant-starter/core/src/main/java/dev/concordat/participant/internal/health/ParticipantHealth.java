@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.health;
 
-import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.delivery.OrderDelivery;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.Member;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,35 +23,35 @@ public final class ParticipantHealth {
     /** The result of one check. */
     public record Report(boolean up, Map<String, Object> details) {}
 
-    private final DataSourceRegistry arrivals;
-    private final Supplier<@Nullable Delivery> delivery;
+    private final DataSourceRegistry dataSources;
+    private final Supplier<@Nullable OrderDelivery> delivery;
     private final Supplier<Map<String, String>> clusters;
 
     /** {@code clusters} describes the coordinator clusters by their ids; it is empty for a service that has only one. */
     public ParticipantHealth(
-            DataSourceRegistry arrivals,
-            Supplier<@Nullable Delivery> delivery,
+            DataSourceRegistry dataSources,
+            Supplier<@Nullable OrderDelivery> delivery,
             Supplier<Map<String, String>> clusters) {
         this.clusters = clusters;
-        this.arrivals = arrivals;
+        this.dataSources = dataSources;
         this.delivery = delivery;
     }
 
     /** Runs the checks. */
     public Report check() {
-        List<Member> members = arrivals.members();
+        List<DatabaseEntry> entries = dataSources.entries();
         List<String> findings = new ArrayList<>();
         Map<String, Object> report = new LinkedHashMap<>();
-        for (Member member : members) {
-            Map<String, Object> details = details(member, findings);
-            if (members.size() == 1) {
+        for (DatabaseEntry entry : entries) {
+            Map<String, Object> details = details(entry, findings);
+            if (entries.size() == 1) {
                 report.putAll(details);
             } else {
-                report.put(member.source(), details);
+                report.put(entry.source(), details);
             }
         }
-        Delivery running = delivery.get();
-        if (running != null && !members.isEmpty()) {
+        OrderDelivery running = delivery.get();
+        if (running != null && !entries.isEmpty()) {
             describe(running.status(), report, findings);
         }
         Map<String, String> states = clusters.get();
@@ -64,7 +64,7 @@ public final class ParticipantHealth {
         return new Report(findings.isEmpty(), report);
     }
 
-    private static void describe(Delivery.Status status, Map<String, Object> report, List<String> findings) {
+    private static void describe(OrderDelivery.Status status, Map<String, Object> report, List<String> findings) {
         report.put("delivery", status.mode());
         if (status.problem() != null) {
             report.put("deliveryProblem", status.problem());
@@ -74,29 +74,29 @@ public final class ParticipantHealth {
         }
     }
 
-    private Map<String, Object> details(Member member, List<String> findings) {
+    private Map<String, Object> details(DatabaseEntry entry, List<String> findings) {
         Map<String, Object> details = new LinkedHashMap<>();
         try {
-            Vitals vitals = arrivals.admission().examined(member);
-            vitals.findings().stream().map(Diagnosis::problem).forEach(findings::add);
-            if (vitals.slots() != Vitals.UNLIMITED) {
-                details.put("maxPreparedTransactions", vitals.slots());
+            DatabaseStatus databaseStatus = dataSources.admission().check(entry);
+            databaseStatus.findings().stream().map(Diagnosis::problem).forEach(findings::add);
+            if (databaseStatus.slots() != DatabaseStatus.UNLIMITED) {
+                details.put("maxPreparedTransactions", databaseStatus.slots());
             }
-            details.put("prepared", vitals.prepared().size());
-            details.put("oldestInDoubtSeconds", vitals.oldestSeconds());
+            details.put("prepared", databaseStatus.prepared().size());
+            details.put("oldestInDoubtSeconds", databaseStatus.oldestSeconds());
             List<String> unfinishable =
-                    member.database().mayWait() ? member.database().unfinishable() : List.of();
+                    entry.database().mayHavePreparedBranches() ? entry.database().unfinishable() : List.of();
             if (!unfinishable.isEmpty()) {
                 details.put("unfinishable", unfinishable);
             }
         } catch (RuntimeException e) {
-            findings.add("the database of '" + member.source() + "' could not be checked: " + e);
+            findings.add("the database of '" + entry.source() + "' could not be checked: " + e);
         }
-        if (member.database().isStandby()) {
-            findings.add("the database of '" + member.source()
+        if (entry.database().isStandby()) {
+            findings.add("the database of '" + entry.source()
                     + "' is a standby: branches are refused until it is promoted");
         }
-        details.put("admitsBranches", arrivals.admission().admits(member));
+        details.put("admitsBranches", dataSources.admission().admits(entry));
         return details;
     }
 }

@@ -62,17 +62,17 @@ public final class CacheListener
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        changed(event, event.getPersister(), event.getId());
+        onChange(event, event.getPersister(), event.getId());
     }
 
     @Override
     public void onPostUpdate(PostUpdateEvent event) {
-        changed(event, event.getPersister(), event.getId());
+        onChange(event, event.getPersister(), event.getId());
     }
 
     @Override
     public void onPostDelete(PostDeleteEvent event) {
-        changed(event, event.getPersister(), event.getId());
+        onChange(event, event.getPersister(), event.getId());
     }
 
     @Override
@@ -82,17 +82,17 @@ public final class CacheListener
 
     @Override
     public void onPostRecreateCollection(PostCollectionRecreateEvent event) {
-        changed(event);
+        onChange(event);
     }
 
     @Override
     public void onPostUpdateCollection(PostCollectionUpdateEvent event) {
-        changed(event);
+        onChange(event);
     }
 
     @Override
     public void onPostRemoveCollection(PostCollectionRemoveEvent event) {
-        changed(event);
+        onChange(event);
     }
 
     /** Uses reflection, because the return type of the getter differs between Hibernate 6 and 7. */
@@ -105,13 +105,13 @@ public final class CacheListener
         return BranchScope.current().isPresent() && TransactionSynchronizationManager.isSynchronizationActive();
     }
 
-    private static void changed(Object event, EntityPersister persister, Object id) {
+    private static void onChange(Object event, EntityPersister persister, Object id) {
         SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
         if (session == null) {
             return;
         }
         CacheLocks locks = CacheLocks.ofTransaction(session.getFactory());
-        locks.changes(persister.getQuerySpaces());
+        locks.addQuerySpaces(persister.getQuerySpaces());
         EntityDataAccess cache = persister.getCacheAccessStrategy();
         if (persister.canWriteToCache() && cache != null) {
             locks.lock(
@@ -121,7 +121,7 @@ public final class CacheListener
         }
     }
 
-    private static void changed(AbstractCollectionEvent event) {
+    private static void onChange(AbstractCollectionEvent event) {
         // The collection events of a stateless session have no session.
         SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
         Object id = event.getAffectedOwnerIdOrNull();
@@ -154,13 +154,13 @@ public final class CacheListener
         if (loaded != null && !(event instanceof PostCollectionRemoveEvent)) {
             return List.of(loaded);
         }
-        List<CollectionPersister> ofOwner = new ArrayList<>();
+        List<CollectionPersister> ownerCollections = new ArrayList<>();
         session.getFactory().getMappingMetamodel().forEachCollectionDescriptor(persister -> {
             if (persister.hasCache()
                     && persister.getOwnerEntityPersister().isSubclassEntityName(event.getAffectedOwnerEntityName())) {
-                ofOwner.add(persister);
+                ownerCollections.add(persister);
             }
         });
-        return ofOwner;
+        return ownerCollections;
     }
 }

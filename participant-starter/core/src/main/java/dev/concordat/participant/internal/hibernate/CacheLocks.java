@@ -35,12 +35,12 @@ final class CacheLocks implements TransactionSynchronization {
     /** Returns the locks of the current thread's local transaction, creating them on first use. */
     static CacheLocks ofTransaction(SessionFactoryImplementor factory) {
         Key key = new Key(factory);
-        if (TransactionSynchronizationManager.getResource(key) instanceof CacheLocks present) {
-            return present;
+        if (TransactionSynchronizationManager.getResource(key) instanceof CacheLocks existing) {
+            return existing;
         }
         CacheLocks locks = new CacheLocks(factory);
         TransactionSynchronizationManager.bindResource(key, locks);
-        TransactionSynchronizationManager.registerSynchronization(new Bound(key, locks));
+        TransactionSynchronizationManager.registerSynchronization(new ThreadBinding(key, locks));
         TransactionSynchronizationManager.registerSynchronization(locks);
         return locks;
     }
@@ -48,7 +48,7 @@ final class CacheLocks implements TransactionSynchronization {
     private record Key(SessionFactoryImplementor factory) {}
 
     /** Unbinds the locks from the thread when the local transaction ends, regardless of when they are released. */
-    private record Bound(Key key, CacheLocks locks) implements TransactionSynchronization {
+    private record ThreadBinding(Key key, CacheLocks locks) implements TransactionSynchronization {
         @Override
         public void suspend() {
             TransactionSynchronizationManager.unbindResource(key);
@@ -65,7 +65,7 @@ final class CacheLocks implements TransactionSynchronization {
         }
     }
 
-    synchronized void changes(Serializable[] querySpaces) {
+    synchronized void addQuerySpaces(Serializable[] querySpaces) {
         for (Serializable space : querySpaces) {
             spaces.add(space.toString());
         }
@@ -93,13 +93,13 @@ final class CacheLocks implements TransactionSynchronization {
             return;
         }
         try (StatelessSession session = factory.openStatelessSession()) {
-            SharedSessionContractImplementor ours = (SharedSessionContractImplementor) session;
+            SharedSessionContractImplementor implementor = (SharedSessionContractImplementor) session;
             List<Entry> entries = new ArrayList<>(locked.keySet());
             for (Entry entry : entries) {
-                entry.cache().unlockItem(ours, entry.key(), locked.remove(entry));
+                entry.cache().unlockItem(implementor, entry.key(), locked.remove(entry));
             }
             if (factory.getSessionFactoryOptions().isQueryCacheEnabled()) {
-                factory.getCache().getTimestampsCache().invalidate(spaces.toArray(String[]::new), ours);
+                factory.getCache().getTimestampsCache().invalidate(spaces.toArray(String[]::new), implementor);
             }
             spaces.clear();
         }

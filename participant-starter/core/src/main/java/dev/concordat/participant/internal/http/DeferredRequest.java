@@ -20,15 +20,15 @@ import org.springframework.util.FastByteArrayOutputStream;
  */
 final class DeferredRequest implements ClientHttpRequest {
 
-    private final URI address;
+    private final URI uri;
     private final HttpMethod method;
     private final NonRedirectingRequestFactory factories;
     private final HttpHeaders headers = new HttpHeaders();
     private final Map<String, Object> attributes = new HashMap<>();
     private final FastByteArrayOutputStream body = new FastByteArrayOutputStream();
 
-    DeferredRequest(URI address, HttpMethod method, NonRedirectingRequestFactory factories) {
-        this.address = address;
+    DeferredRequest(URI uri, HttpMethod method, NonRedirectingRequestFactory factories) {
+        this.uri = uri;
         this.method = method;
         this.factories = factories;
     }
@@ -37,19 +37,19 @@ final class DeferredRequest implements ClientHttpRequest {
     public ClientHttpResponse execute() throws IOException {
         String header = headers.getFirst(TransactionHeader.NAME);
         if (header == null) {
-            return send(factories.following());
+            return send(factories.configured());
         }
-        if (!factories.isKnownToStay()) {
-            return send(factories.still());
+        if (!factories.canDisableRedirects()) {
+            return send(factories.nonRedirecting());
         }
         headers.set(
                 TransactionHeader.NAME,
                 TransactionHeader.parse(header).withRedirectsReported().format());
-        return new DeferredResponse(send(factories.still()), factories.follows());
+        return new DeferredResponse(send(factories.nonRedirecting()), factories.followRedirects());
     }
 
     private ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {
-        ClientHttpRequest request = factory.createRequest(address, method);
+        ClientHttpRequest request = factory.createRequest(uri, method);
         headers.forEach(request.getHeaders()::addAll);
         request.getAttributes().putAll(attributes);
         byte[] bytes = body.toByteArray();
@@ -78,7 +78,7 @@ final class DeferredRequest implements ClientHttpRequest {
 
     @Override
     public URI getURI() {
-        return address;
+        return uri;
     }
 
     @Override

@@ -9,32 +9,32 @@ import org.springframework.http.client.ClientHttpResponse;
 /**
  * An unmodified response from a client whose redirects are disabled.
  *
- * @param follows whether the application wants redirects to be followed
+ * @param followRedirects whether the application wants redirects to be followed
  */
-public record DeferredResponse(ClientHttpResponse answer, boolean follows) implements ClientHttpResponse {
+public record DeferredResponse(ClientHttpResponse delegate, boolean followRedirects) implements ClientHttpResponse {
 
     @Override
     public HttpStatusCode getStatusCode() throws IOException {
-        return answer.getStatusCode();
+        return delegate.getStatusCode();
     }
 
     @Override
     public String getStatusText() throws IOException {
-        return answer.getStatusText();
+        return delegate.getStatusText();
     }
 
     @Override
     public HttpHeaders getHeaders() {
-        return answer.getHeaders();
+        return delegate.getHeaders();
     }
 
     @Override
     public InputStream getBody() throws IOException {
-        return answer.getBody();
+        return delegate.getBody();
     }
 
     @Override
     public void close() {
-        answer.close();
+        delegate.close();
     }
 }

@@ -19,34 +19,34 @@ import reactor.core.publisher.Mono;
 public final class NonRedirectingConnector implements ClientHttpConnector {
 
     private static final String PACKAGE = "org.springframework.http.client.reactive.";
-    private static final Set<String> KNOWN = Set.of(
+    private static final Set<String> SUPPORTED_CONNECTORS = Set.of(
             PACKAGE + "HttpComponentsClientHttpConnector",
             PACKAGE + "JdkClientHttpConnector",
             PACKAGE + "JettyClientHttpConnector",
             PACKAGE + "ReactorClientHttpConnector");
 
-    private final ClientHttpConnector following;
-    private final Supplier<ClientHttpConnector> still;
-    private final boolean follows;
+    private final ClientHttpConnector configured;
+    private final Supplier<ClientHttpConnector> nonRedirecting;
+    private final boolean followRedirects;
 
     /** Creates a connector; the parameters correspond to those of {@link NonRedirectingRequestFactory}. */
     public NonRedirectingConnector(
-            ClientHttpConnector following, Supplier<ClientHttpConnector> still, boolean follows) {
-        this.following = following;
-        this.still = SingletonSupplier.of(still);
-        this.follows = follows;
+            ClientHttpConnector configured, Supplier<ClientHttpConnector> nonRedirecting, boolean followRedirects) {
+        this.configured = configured;
+        this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
+        this.followRedirects = followRedirects;
     }
 
     /** Marks a call of a global transaction in Reactor's context. */
-    public static final class Answering {
+    public static final class CallMarker {
 
-        private volatile boolean redirectOurs;
+        private volatile boolean redirectLeftToFilter;
 
         /**
          * Returns whether the application wants redirects to be followed and the connector leaves that to the filter.
          */
-        public boolean isRedirectOurs() {
-            return redirectOurs;
+        public boolean isRedirectLeftToFilter() {
+            return redirectLeftToFilter;
         }
     }
 
@@ -54,23 +54,23 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
     public Mono<ClientHttpResponse> connect(
             HttpMethod method, URI uri, Function<? super ClientHttpRequest, Mono<Void>> callback) {
         return Mono.deferContextual(context -> {
-            Answering answering = context.getOrDefault(Answering.class, null);
-            if (answering == null) {
-                return following.connect(method, uri, callback);
+            CallMarker marker = context.getOrDefault(CallMarker.class, null);
+            if (marker == null) {
+                return configured.connect(method, uri, callback);
             }
-            ClientHttpConnector steady = still.get();
-            if (!KNOWN.contains(steady.getClass().getName())) {
-                return steady.connect(method, uri, callback);
+            ClientHttpConnector connector = nonRedirecting.get();
+            if (!SUPPORTED_CONNECTORS.contains(connector.getClass().getName())) {
+                return connector.connect(method, uri, callback);
             }
-            answering.redirectOurs = follows;
-            return steady.connect(method, uri, request -> {
-                request.beforeCommit(() -> Mono.fromRunnable(() -> sayThatRedirectsAreReported(request)));
+            marker.redirectLeftToFilter = followRedirects;
+            return connector.connect(method, uri, request -> {
+                request.beforeCommit(() -> Mono.fromRunnable(() -> markRedirectsReported(request)));
                 return callback.apply(request);
             });
         });
     }
 
-    private static void sayThatRedirectsAreReported(ClientHttpRequest request) {
+    private static void markRedirectsReported(ClientHttpRequest request) {
         String header = request.getHeaders().getFirst(TransactionHeader.NAME);
         if (header != null) {
             request.getHeaders()

@@ -20,53 +20,53 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
      * The factories that are known to honor the redirect setting. They are listed by name because their libraries are
      * optional.
      */
-    private static final Set<String> KNOWN = Set.of(
+    private static final Set<String> SUPPORTED_FACTORIES = Set.of(
             "org.springframework.http.client.HttpComponentsClientHttpRequestFactory",
             "org.springframework.http.client.JdkClientHttpRequestFactory",
             "org.springframework.http.client.JettyClientHttpRequestFactory",
             "org.springframework.http.client.ReactorClientHttpRequestFactory");
 
-    private final ClientHttpRequestFactory following;
-    private final Supplier<ClientHttpRequestFactory> still;
-    private final boolean follows;
+    private final ClientHttpRequestFactory configured;
+    private final Supplier<ClientHttpRequestFactory> nonRedirecting;
+    private final boolean followRedirects;
 
     /**
      * Creates a factory that delegates to one of two factories.
      *
-     * @param following the factory with the application's settings
-     * @param still the same factory with redirects disabled; created on first use
-     * @param follows whether the application wants redirects to be followed
+     * @param configured the factory with the application's settings
+     * @param nonRedirecting the same factory with redirects disabled; created on first use
+     * @param followRedirects whether the application wants redirects to be followed
      */
     public NonRedirectingRequestFactory(
-            ClientHttpRequestFactory following, Supplier<ClientHttpRequestFactory> still, boolean follows) {
-        this.following = following;
-        this.still = SingletonSupplier.of(still);
-        this.follows = follows;
+            ClientHttpRequestFactory configured, Supplier<ClientHttpRequestFactory> nonRedirecting, boolean followRedirects) {
+        this.configured = configured;
+        this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
+        this.followRedirects = followRedirects;
     }
 
     @Override
     public ClientHttpRequest createRequest(URI uri, HttpMethod method) throws IOException {
         return BranchScope.current().isEmpty()
-                ? following.createRequest(uri, method)
+                ? configured.createRequest(uri, method)
                 : new DeferredRequest(uri, method, this);
     }
 
-    ClientHttpRequestFactory following() {
-        return following;
+    ClientHttpRequestFactory configured() {
+        return configured;
     }
 
-    ClientHttpRequestFactory still() {
-        return still.get();
+    ClientHttpRequestFactory nonRedirecting() {
+        return nonRedirecting.get();
     }
 
-    boolean follows() {
-        return follows;
+    boolean followRedirects() {
+        return followRedirects;
     }
 
-    public boolean isKnownToStay() {
-        Class<?> type = still().getClass();
+    public boolean canDisableRedirects() {
+        Class<?> type = nonRedirecting().getClass();
         // Boot's variant of SimpleClientHttpRequestFactory is a nested subclass.
-        return KNOWN.contains(type.getName())
+        return SUPPORTED_FACTORIES.contains(type.getName())
                 || (type.getSuperclass() != null
                         && type.getSuperclass()
                                 .getName()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepsBody whether the request is repeated unchanged; otherwise it is sent without a body
  * @param sameOrigin whether the target has the same origin, so that credentials may be sent
  */
-public record Redirect(URI address, String method, boolean keepsBody, boolean sameOrigin) {
+public record Redirect(URI uri, String method, boolean keepsBody, boolean sameOrigin) {
 
     /** The maximum number of redirects of one call. */
     public static final int MAX_HOPS = 10;
@@ -26,27 +26,27 @@ public record Redirect(URI address, String method, boolean keepsBody, boolean sa
      * Returns empty if the response is not a redirect that a client follows. Redirects from https to http and to other
      * schemes are not followed.
      */
-    public static Optional<Redirect> of(String method, URI address, int status, @Nullable String location) {
+    public static Optional<Redirect> of(String method, URI uri, int status, @Nullable String location) {
         if (location == null || !isRedirect(status)) {
             return Optional.empty();
         }
         URI target;
         try {
-            target = address.resolve(location);
+            target = uri.resolve(location);
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
         String scheme = lower(target.getScheme());
-        if (Target.of(target).host().isEmpty()
+        if (CallTarget.of(target).host().isEmpty()
                 || !(scheme.equals("https")
-                        || (scheme.equals("http") && !lower(address.getScheme()).equals("https")))) {
+                        || (scheme.equals("http") && !lower(uri.getScheme()).equals("https")))) {
             return Optional.empty();
         }
         boolean becomesGet = !method.equals("HEAD")
                 && !method.equals("GET")
                 && (status == SEE_OTHER || ((status == MOVED || status == FOUND) && method.equals("POST")));
-        boolean sameOrigin = scheme.equals(lower(address.getScheme()))
-                && String.valueOf(target.getAuthority()).equalsIgnoreCase(String.valueOf(address.getAuthority()));
+        boolean sameOrigin = scheme.equals(lower(uri.getScheme()))
+                && String.valueOf(target.getAuthority()).equalsIgnoreCase(String.valueOf(uri.getAuthority()));
         return Optional.of(new Redirect(target, becomesGet ? "GET" : method, !becomesGet, sameOrigin));
     }
 
@@ -55,7 +55,7 @@ public record Redirect(URI address, String method, boolean keepsBody, boolean sa
     }
 
     /** Returns whether this header of the original request is sent to the new address. */
-    public boolean carries(String header) {
+    public boolean forwardsHeader(String header) {
         String name = lower(header);
         if (!keepsBody && (name.startsWith("content-") || name.equals("transfer-encoding"))) {
             return false;

@@ -27,7 +27,7 @@ final class AbortRetries {
     private static final int CAPACITY = 10_000;
     private static final int MAX_LOGGED = 20;
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Duration ATTEMPT = Duration.ofSeconds(5);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
 
     private final CoordinatorClient coordinators;
     private final int capacity;
@@ -77,13 +77,13 @@ final class AbortRetries {
                 if (failed) {
                     TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
                 }
-                failed = !send(abort, ATTEMPT);
-                attempted(abort, failed);
+                failed = !send(abort, ATTEMPT_TIMEOUT);
+                afterAttempt(abort, failed);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            senderEnded();
+            clearSender();
         }
     }
 
@@ -98,18 +98,18 @@ final class AbortRetries {
             queue.removeFirst();
             LOG.debug("Stopped resending the abort of a timed-out transaction, transaction={}", first.transaction());
         }
-        senderEnded();
+        clearSender();
         return null;
     }
 
-    private synchronized void senderEnded() {
+    private synchronized void clearSender() {
         if (Thread.currentThread().equals(sender)) {
             sender = null;
         }
     }
 
     /** A failed abort moves to the end, so that one which is always rejected does not block the others. */
-    private synchronized void attempted(Abort abort, boolean failed) {
+    private synchronized void afterAttempt(Abort abort, boolean failed) {
         if (queue.remove(abort) && failed) {
             queue.add(abort);
         }
@@ -138,20 +138,20 @@ final class AbortRetries {
 
     /** Stops the sender and tries each queued abort once more on this thread, within the given total time. */
     void close(Duration budget) {
-        long end = System.nanoTime() + budget.toNanos();
-        List<TransactionId> left = stop().stream()
+        long deadline = System.nanoTime() + budget.toNanos();
+        List<TransactionId> undelivered = stop().stream()
                 .filter(abort -> {
-                    Duration remaining = Duration.ofNanos(end - System.nanoTime());
+                    Duration remaining = Duration.ofNanos(deadline - System.nanoTime());
                     return remaining.toMillis() <= 0 || !send(abort, remaining);
                 })
                 .map(Abort::transaction)
                 .toList();
-        if (!left.isEmpty()) {
+        if (!undelivered.isEmpty()) {
             LOG.warn(
                     "Shutting down with undelivered aborts. Their branches keep their locks until they time out, or until"
                             + " you run the coordinator's abort command, count={}, transactions={}",
-                    left.size(),
-                    left.subList(0, Math.min(left.size(), MAX_LOGGED)));
+                    undelivered.size(),
+                    undelivered.subList(0, Math.min(undelivered.size(), MAX_LOGGED)));
         }
     }
 

@@ -60,15 +60,15 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans) impleme
     }
 
     private static void check(Method method, @Nullable Object bean, boolean generated) {
-        MergedAnnotations present = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        MergedAnnotations annotations = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
         int modifiers = method.getModifiers();
         for (Class<? extends Annotation> annotation : ANNOTATIONS) {
-            boolean throughClass = AopUtils.isCglibProxy(bean)
+            boolean annotatedOnClass = AopUtils.isCglibProxy(bean)
                     && Modifier.isPublic(modifiers)
                     && Modifier.isFinal(modifiers)
                     && !Modifier.isStatic(modifiers)
                     && AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), annotation);
-            if (!present.isPresent(annotation) && !throughClass) {
+            if (!annotations.isPresent(annotation) && !annotatedOnClass) {
                 continue;
             }
             String subject = "@" + annotation.getSimpleName() + " has no effect on "
@@ -86,7 +86,7 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans) impleme
                         subject + "its bean's proxy has only the methods of its interfaces.",
                         "Declare the method in an interface, or set spring.aop.proxy-target-class=true.");
             }
-            if (CALLBACKS.stream().anyMatch(present::isPresent)
+            if (CALLBACKS.stream().anyMatch(annotations::isPresent)
                     || (bean instanceof InitializingBean && method.getName().equals("afterPropertiesSet"))) {
                 throw new InvalidSettingException(
                         subject + "Spring calls lifecycle methods without the proxy.",

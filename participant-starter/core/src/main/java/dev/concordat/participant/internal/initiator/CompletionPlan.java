@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
 import java.util.List;
@@ -24,10 +24,10 @@ public final class CompletionPlan {
         record Commit(List<BranchRequest> branches) implements Step {}
 
         /** Request the abort, then call {@link CompletionPlan#afterAbort}. */
-        record Abort(Conclusion.Abort abort) implements Step {}
+        record Abort(CompletionIntent.Abort abort) implements Step {}
 
         /** Final: completed, but a best-effort abort is sent for branches that failed calls may have prepared. */
-        record CleanUp(Conclusion.Abort abort) implements Step {}
+        record CleanUp(CompletionIntent.Abort abort) implements Step {}
 
         /** Final: everything is committed, or there was nothing to commit. */
         record Completed() implements Step {}
@@ -43,37 +43,37 @@ public final class CompletionPlan {
      * Returns the first step of a transaction that holds locks. It is committed even if it has no branch, so that the
      * caller learns if it lost its locks through an abort.
      */
-    public static Step ofLockHolder(Conclusion conclusion) {
-        return conclusion instanceof Conclusion.Nothing nothing
-                        && nothing.leftOut().isEmpty()
+    public static Step ofLockHolder(CompletionIntent intent) {
+        return intent instanceof CompletionIntent.NothingToCommit nothingToCommit
+                        && nothingToCommit.leftOut().isEmpty()
                 ? new Step.Commit(List.of())
-                : of(conclusion);
+                : of(intent);
     }
 
     /** Returns the first step. */
-    public static Step of(Conclusion conclusion) {
-        if (conclusion instanceof Conclusion.Commit commit) {
+    public static Step of(CompletionIntent intent) {
+        if (intent instanceof CompletionIntent.Commit commit) {
             return new Step.Commit(commit.branches());
         }
-        if (conclusion instanceof Conclusion.Abort abort) {
-            return abortOrNot(abort);
+        if (intent instanceof CompletionIntent.Abort abort) {
+            return abortIfNeeded(abort);
         }
-        if (conclusion instanceof Conclusion.Nothing nothing) {
-            return nothing.leftOut().isEmpty() && !nothing.unnamed()
+        if (intent instanceof CompletionIntent.NothingToCommit nothingToCommit) {
+            return nothingToCommit.leftOut().isEmpty() && !nothingToCommit.hasUnknownBranches()
                     ? new Step.Completed()
-                    : cleanUp(nothing.leftOut());
+                    : cleanUp(nothingToCommit.leftOut());
         }
-        throw new IllegalArgumentException("no such conclusion: " + conclusion);
+        throw new IllegalArgumentException("no such conclusion: " + intent);
     }
 
     private static Step cleanUp(List<BranchRequest> leftOut) {
         AbortCause cause = new AbortCause("nothing-to-commit", "only failed calls have prepared branches");
-        return new Step.CleanUp(new Conclusion.Abort(cause, leftOut, true));
+        return new Step.CleanUp(new CompletionIntent.Abort(cause, leftOut, true));
     }
 
     /** If no branch can be prepared, nothing could commit and no abort request is needed. */
-    private static Step abortOrNot(Conclusion.Abort abort) {
-        return abort.mustBeTold() ? new Step.Abort(abort) : aborted(abort.cause());
+    private static Step abortIfNeeded(CompletionIntent.Abort abort) {
+        return abort.requestRequired() ? new Step.Abort(abort) : aborted(abort.cause());
     }
 
     /** Returns the step that follows the coordinators' reply to a commit request. */
@@ -88,7 +88,7 @@ public final class CompletionPlan {
             // No other process has the branch list and the commit is not resent, so the transaction can no longer
             // commit.
             AbortCause cause = new AbortCause(nothing.reason(), nothing.detail());
-            return new Step.Abort(new Conclusion.Abort(cause, branches, true));
+            return new Step.Abort(new CompletionIntent.Abort(cause, branches, true));
         }
         if (reply instanceof CommitReply.Unknown unknown) {
             return new Step.Unknown(String.valueOf(unknown.detail()));
@@ -100,7 +100,7 @@ public final class CompletionPlan {
      * Returns the step that follows the coordinators' reply to an abort request. Every reply except committed means
      * aborted, because no commit will be requested any more.
      */
-    public static Step afterAbort(Conclusion.Abort abort, CommitReply reply) {
+    public static Step afterAbort(CompletionIntent.Abort abort, CommitReply reply) {
         return reply instanceof CommitReply.Committed
                 ? new Step.Unknown("a coordinator reports it as committed")
                 : aborted(abort.cause());

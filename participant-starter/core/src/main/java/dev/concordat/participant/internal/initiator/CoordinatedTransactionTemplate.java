@@ -21,7 +21,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 public final class CoordinatedTransactionTemplate implements GlobalTransactionTemplate, DisposableBean {
 
     private final Initiator initiator;
-    private final LocalSuspension locals;
+    private final LocalTransactionSuspender suspender;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
@@ -43,7 +43,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             IncompleteCommits incomplete,
             Supplier<OwnBranches> ownBranches) {
         this.initiator = new Initiator(clusters, settings, incomplete, ownBranches);
-        this.locals = new LocalSuspension(managers);
+        this.suspender = new LocalTransactionSuspender(managers);
     }
 
     /** Sets where transactions acquire their locks, and returns this template. */
@@ -61,22 +61,22 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        boolean present = BranchScope.current().isPresent();
-        requireTransactionForLocks(options, present);
+        boolean active = BranchScope.current().isPresent();
+        requireTransactionForLocks(options, active);
         return switch (options.propagation()) {
-            case REQUIRED -> present ? join(options, callback) : beginHere(options, callback);
-            case REQUIRES_NEW -> aside(() -> begin(options, callback));
-            case SUPPORTS -> present ? join(options, callback) : callback.execute(null);
+            case REQUIRED -> active ? join(options, callback) : beginUnlessStray(options, callback);
+            case REQUIRES_NEW -> runSuspended(() -> begin(options, callback));
+            case SUPPORTS -> active ? join(options, callback) : callback.execute(null);
             case MANDATORY -> {
-                if (!present) {
+                if (!active) {
                     throw new IllegalTransactionStateException("No global transaction is active, but the propagation is"
                             + " MANDATORY. Call this method inside a global transaction");
                 }
                 yield join(options, callback);
             }
-            case NOT_SUPPORTED -> present ? aside(() -> without(callback)) : callback.execute(null);
+            case NOT_SUPPORTED -> active ? runSuspended(() -> runWithoutTransaction(callback)) : callback.execute(null);
             case NEVER -> {
-                if (present) {
+                if (active) {
                     throw new IllegalTransactionStateException("A global transaction is active, but the propagation is"
                             + " NEVER. Call this method outside of global transactions");
                 }
@@ -85,14 +85,14 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         };
     }
 
-    private static void requireTransactionForLocks(GlobalTransactionOptions options, boolean present) {
-        boolean without =
+    private static void requireTransactionForLocks(GlobalTransactionOptions options, boolean active) {
+        boolean nonTransactional =
                 switch (options.propagation()) {
                     case REQUIRED, REQUIRES_NEW, MANDATORY -> false;
-                    case SUPPORTS -> !present;
+                    case SUPPORTS -> !active;
                     case NOT_SUPPORTED, NEVER -> true;
                 };
-        if (without && !options.locks().isEmpty()) {
+        if (nonTransactional && !options.locks().isEmpty()) {
             throw new IllegalTransactionStateException("The locks " + options.locks()
                     + " need a global transaction, but the propagation " + options.propagation()
                     + " runs this work without one. Use REQUIRED, or a timed lock from DistributedLocks");
@@ -100,7 +100,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     }
 
     /** A thread that was started in a transaction without its context must not begin another one by mistake. */
-    private <T extends @Nullable Object, E extends Throwable> T beginHere(
+    private <T extends @Nullable Object, E extends Throwable> T beginUnlessStray(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         Guards.WRITES.rejectStrayThread();
         return begin(options, callback);
@@ -112,15 +112,15 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         T run() throws E;
     }
 
-    private <T extends @Nullable Object, E extends Throwable> T aside(Work<T, E> work) throws E {
-        LocalSuspension.Suspended suspended = locals.suspend();
+    private <T extends @Nullable Object, E extends Throwable> T runSuspended(Work<T, E> work) throws E {
+        LocalTransactionSuspender.Suspended suspended = suspender.suspend();
         boolean succeeded = false;
         try {
             T result = work.run();
             succeeded = true;
             return result;
         } finally {
-            suspended.end(succeeded);
+            suspended.resume(succeeded);
         }
     }
 
@@ -147,12 +147,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             // Unbind the scope first, because nothing that follows may join it.
             binding.close();
             if (options.abortsOn(thrown)) {
-                BoundEntities.forget();
-                initiator.abandon(scope, thrown);
+                PersistenceContextCleaner.clear();
+                initiator.abortAfterFailure(scope, thrown);
             } else {
-                completeAfter(thrown, scope);
+                completeAfterException(thrown, scope);
             }
-            OwnRows.explain(scope, thrown);
+            SelfConflictHint.explain(scope, thrown);
             throw thrown;
         }
         binding.close();
@@ -164,21 +164,21 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
      * Completes after an exception that does not cause an abort. If the commit fails, the exception is added as
      * suppressed, because it may explain the missing work.
      */
-    private void completeAfter(Throwable thrown, BranchScope scope) {
+    private void completeAfterException(Throwable thrown, BranchScope scope) {
         try {
             complete(scope);
-        } catch (GlobalTransactionException notCommitted) {
-            notCommitted.addSuppressed(thrown);
-            throw notCommitted;
+        } catch (GlobalTransactionException commitFailure) {
+            commitFailure.addSuppressed(thrown);
+            throw commitFailure;
         }
     }
 
     private void complete(BranchScope scope) {
         try {
             initiator.complete(scope);
-        } catch (RuntimeException | Error notCommitted) {
-            BoundEntities.forget();
-            throw notCommitted;
+        } catch (RuntimeException | Error commitFailure) {
+            PersistenceContextCleaner.clear();
+            throw commitFailure;
         }
     }
 
@@ -198,7 +198,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         }
     }
 
-    private static <T extends @Nullable Object, E extends Throwable> T without(GlobalTransactionCallback<T, E> callback)
+    private static <T extends @Nullable Object, E extends Throwable> T runWithoutTransaction(GlobalTransactionCallback<T, E> callback)
             throws E {
         BranchScope.Binding binding = BranchScope.bindNone();
         try {

@@ -23,7 +23,7 @@ final class Deadlocks {
             throw new GlobalDeadlockException(aborted);
         }
         scope.branches()
-                .fatalCause()
+                .globalAbortCause()
                 .filter(cause -> cause.reason().equals(REASON))
                 .ifPresent(cause -> {
                     throw new GlobalDeadlockException(new GlobalTransactionAbortedException(

@@ -32,17 +32,17 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        Object self = call.getThis();
-        Class<?> type = self == null ? call.getMethod().getDeclaringClass() : AopUtils.getTargetClass(self);
+        Object target = call.getThis();
+        Class<?> type = target == null ? call.getMethod().getDeclaringClass() : AopUtils.getTargetClass(target);
         Optional<GlobalTransactionalSource.Attributes> found = source.attributes(call.getMethod(), type);
         if (found.isEmpty()) {
             return call.proceed();
         }
-        GlobalTransactionOptions options = found.get().forCall(self == null ? type : self, call.getArguments());
+        GlobalTransactionOptions options = found.get().forCall(target == null ? type : target, call.getArguments());
         if (needsTransaction(options.propagation())) {
-            LateWork.refuse(call.getMethod());
+            LazyResults.rejectIfLazy(call.getMethod());
         }
-        return new Run(call).by(template.get(), options);
+        return new Invocation(call).execute(template.get(), options);
     }
 
     private static boolean needsTransaction(Propagation propagation) {
@@ -57,23 +57,23 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
      * One method invocation. If it returns a future, the decision waits for the future, whose failure counts as an
      * exception.
      */
-    private static final class Run {
+    private static final class Invocation {
 
         private final MethodInvocation call;
-        private @Nullable Object failed;
+        private @Nullable Object failedFuture;
         private @Nullable Throwable failure;
 
-        Run(MethodInvocation call) {
+        Invocation(MethodInvocation call) {
             this.call = call;
         }
 
         @Nullable
-        Object by(GlobalTransactionTemplate template, GlobalTransactionOptions options) throws Throwable {
+        Object execute(GlobalTransactionTemplate template, GlobalTransactionOptions options) throws Throwable {
             try {
                 return template.<@Nullable Object, Throwable>execute(options, this::proceed);
             } catch (Throwable thrown) {
                 if (thrown.equals(failure)) {
-                    return failed;
+                    return failedFuture;
                 }
                 throw thrown;
             }
@@ -85,7 +85,7 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
                 return result;
             }
             Method method = call.getMethod();
-            LateWork.refuse(method, result);
+            LazyResults.rejectIfLazy(method, result);
             if (result instanceof CompletionStage<?> stage) {
                 await(transaction, result, stage.toCompletableFuture());
             } else if (result instanceof Future<?> future) {
@@ -98,9 +98,9 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
             try {
                 Object unused = future.get(transaction.timeLeft().toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException e) {
-                throw failedWith(result, e.getCause() == null ? e : e.getCause());
+                throw recordFailure(result, e.getCause() == null ? e : e.getCause());
             } catch (CancellationException e) {
-                throw failedWith(result, e);
+                throw recordFailure(result, e);
             } catch (TimeoutException e) {
                 transaction.setRollbackOnly("the future that "
                         + call.getMethod().getName() + " returned was not complete when the transaction timed out");
@@ -111,8 +111,8 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
             }
         }
 
-        private Throwable failedWith(Object result, Throwable cause) {
-            failed = result;
+        private Throwable recordFailure(Object result, Throwable cause) {
+            failedFuture = result;
             failure = cause;
             return cause;
         }

@@ -24,8 +24,8 @@ public final class GlobalTransactionalPostProcessor
         implements SmartInstantiationAwareBeanPostProcessor, BeanClassLoaderAware {
 
     private final Supplier<GlobalTransactionalAdvisor> advisor;
-    private final Set<Object> early = ConcurrentHashMap.newKeySet();
-    private final Annotations annotations = new Annotations();
+    private final Set<Object> earlyReferences = ConcurrentHashMap.newKeySet();
+    private final AnnotationValidator validator = new AnnotationValidator();
     private @Nullable ClassLoader loader = ClassUtils.getDefaultClassLoader();
 
     /** Takes a supplier, because post-processors are created before all other beans. */
@@ -41,27 +41,27 @@ public final class GlobalTransactionalPostProcessor
     /** A bean in a circular reference is injected before it is initialized, and must be the same object afterwards. */
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
-        Object exposed = advised(bean, name);
-        early.add(name);
+        Object exposed = advise(bean, name);
+        earlyReferences.add(name);
         return exposed;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return early.remove(name) ? bean : advised(bean, name);
+        return earlyReferences.remove(name) ? bean : advise(bean, name);
     }
 
-    private Object advised(Object bean, String name) {
+    private Object advise(Object bean, String name) {
         if (bean instanceof AopInfrastructureBean || bean instanceof Advice || bean instanceof Advisor) {
             return bean;
         }
         Class<?> type = AopUtils.getTargetClass(bean);
-        if (!annotations.areOn(type) || !AopUtils.canApply(advisor.get(), type)) {
+        if (!validator.isCandidate(type) || !AopUtils.canApply(advisor.get(), type)) {
             return bean;
         }
-        annotations.check(ClassUtils.getUserClass(type));
+        validator.check(ClassUtils.getUserClass(type));
         if (bean instanceof Advised proxy) {
-            place(proxy, name);
+            placeAdvisor(proxy, name);
             return bean;
         }
         if (bean instanceof SpringProxy) {
@@ -72,10 +72,10 @@ public final class GlobalTransactionalPostProcessor
         return proxy(bean);
     }
 
-    private void place(Advised proxy, String name) {
-        int ours = indexOf(proxy, GlobalTransactionalInterceptor.class);
-        int local = indexOf(proxy, TransactionInterceptor.class);
-        if (ours >= 0 && (local < 0 || ours == local - 1)) {
+    private void placeAdvisor(Advised proxy, String name) {
+        int globalIndex = indexOf(proxy, GlobalTransactionalInterceptor.class);
+        int localIndex = indexOf(proxy, TransactionInterceptor.class);
+        if (globalIndex >= 0 && (localIndex < 0 || globalIndex == localIndex - 1)) {
             return;
         }
         if (proxy.isFrozen()) {
@@ -83,21 +83,21 @@ public final class GlobalTransactionalPostProcessor
                     "Bean '" + name + "' is @GlobalTransactional but has a frozen proxy, so the interceptor cannot be"
                             + " added around the local transaction. Do not set 'frozen' on the proxy");
         }
-        if (ours >= 0) {
-            proxy.removeAdvisor(ours);
-            local = indexOf(proxy, TransactionInterceptor.class);
+        if (globalIndex >= 0) {
+            proxy.removeAdvisor(globalIndex);
+            localIndex = indexOf(proxy, TransactionInterceptor.class);
         }
-        if (local >= 0) {
-            proxy.addAdvisor(local, advisor.get());
+        if (localIndex >= 0) {
+            proxy.addAdvisor(localIndex, advisor.get());
         } else {
             proxy.addAdvisor(advisor.get());
         }
     }
 
-    private static int indexOf(Advised proxy, Class<? extends Advice> wanted) {
+    private static int indexOf(Advised proxy, Class<? extends Advice> adviceType) {
         Advisor[] advisors = proxy.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
-            if (wanted.isInstance(advisors[i].getAdvice())) {
+            if (adviceType.isInstance(advisors[i].getAdvice())) {
                 return i;
             }
         }

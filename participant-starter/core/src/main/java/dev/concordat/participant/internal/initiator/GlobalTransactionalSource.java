@@ -22,7 +22,7 @@ import org.springframework.util.ClassUtils;
  */
 final class GlobalTransactionalSource {
 
-    private final ConcurrentMap<MethodClassKey, Optional<Attributes>> known = new ConcurrentHashMap<>();
+    private final ConcurrentMap<MethodClassKey, Optional<Attributes>> cache = new ConcurrentHashMap<>();
 
     /** The attributes of an annotation. Lock names depend on the arguments, so the options have none. */
     record Attributes(GlobalTransactionOptions options, LockExpressions locks) {
@@ -42,41 +42,41 @@ final class GlobalTransactionalSource {
     Optional<Attributes> attributes(Method method, Class<?> type) {
         return method.getDeclaringClass() == Object.class
                 ? Optional.empty()
-                : known.computeIfAbsent(new MethodClassKey(method, type), key -> read(method, type));
+                : cache.computeIfAbsent(new MethodClassKey(method, type), key -> read(method, type));
     }
 
     private static Optional<Attributes> read(Method called, Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(called, type);
-        GlobalTransactional found = on(method);
+        GlobalTransactional found = findAnnotation(method);
         if (found == null && ClassUtils.isUserLevelMethod(called)) {
-            found = on(type);
+            found = findAnnotation(type);
         }
         if (found == null && !method.equals(called)) {
-            found = on(called);
+            found = findAnnotation(called);
             if (found == null && ClassUtils.isUserLevelMethod(called)) {
-                found = on(called.getDeclaringClass());
+                found = findAnnotation(called.getDeclaringClass());
             }
         }
         return Optional.ofNullable(found)
-                .map(said -> new Attributes(options(said, method, type), LockExpressions.parse(method, said.locks())));
+                .map(annotation -> new Attributes(options(annotation, method, type), LockExpressions.parse(method, annotation.locks())));
     }
 
-    private static @Nullable GlobalTransactional on(AnnotatedElement element) {
+    private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
         return AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
     }
 
-    private static GlobalTransactionOptions options(GlobalTransactional said, Method method, Class<?> type) {
-        Duration timeout = said.timeout().isEmpty() ? null : DurationStyle.detectAndParse(said.timeout());
-        String name = said.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : said.name();
+    private static GlobalTransactionOptions options(GlobalTransactional annotation, Method method, Class<?> type) {
+        Duration timeout = annotation.timeout().isEmpty() ? null : DurationStyle.detectAndParse(annotation.timeout());
+        String name = annotation.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : annotation.name();
         return new GlobalTransactionOptions(
                 name,
                 timeout,
-                said.propagation(),
-                List.of(said.rollbackFor()),
-                List.of(said.noRollbackFor()),
-                said.tolerateLostCalls(),
-                said.prepare(),
+                annotation.propagation(),
+                List.of(annotation.rollbackFor()),
+                List.of(annotation.noRollbackFor()),
+                annotation.tolerateLostCalls(),
+                annotation.prepare(),
                 List.of(),
-                said.lockWait().isEmpty() ? null : DurationStyle.detectAndParse(said.lockWait()));
+                annotation.lockWait().isEmpty() ? null : DurationStyle.detectAndParse(annotation.lockWait()));
     }
 }

@@ -5,8 +5,8 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.branch.ClusterEcho;
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.BranchClusterCheck;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
@@ -39,7 +39,7 @@ final class Initiator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Initiator.class);
 
-    private static final int MAX_REASON = 500;
+    private static final int MAX_REASON_LENGTH = 500;
     private static final CommitReply NO_REPLY = new CommitReply.Unknown("the request failed with an exception");
 
     /** How long after the deadline an abort is still resent: a branch counts its timeout from its own prepare. */
@@ -47,7 +47,7 @@ final class Initiator {
 
     private final Clusters clusters;
     private final Map<Cluster, AbortRetries> retries = new ConcurrentHashMap<>();
-    private final IncompleteCommits incomplete;
+    private final IncompleteCommits incompleteCommits;
     private final Supplier<OwnBranches> ownBranches;
     private final InitiatorSettings settings;
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
@@ -60,11 +60,11 @@ final class Initiator {
     Initiator(
             Clusters clusters,
             InitiatorSettings settings,
-            IncompleteCommits incomplete,
+            IncompleteCommits incompleteCommits,
             Supplier<OwnBranches> ownBranches) {
         this.ownBranches = ownBranches;
         this.clusters = clusters;
-        this.incomplete = incomplete;
+        this.incompleteCommits = incompleteCommits;
         this.settings = settings;
     }
 
@@ -89,7 +89,7 @@ final class Initiator {
                 };
         boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
         return new BranchScope(
-                id, registry, timeout, System::nanoTime, prepare, locking ? clusters.home() : clusters.choose(id));
+                id, registry, timeout, System::nanoTime, prepare, locking ? clusters.defaultOwner() : clusters.choose(id));
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */
@@ -100,26 +100,26 @@ final class Initiator {
         }
         if (scope.branches().rollbackOnly().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
-            scope.voteStays()
-                    .forEach(voted -> scope.branches().heldVoted(voted.branch(), voted.vote(), voted.detail()));
+            scope.prepareEnlistments()
+                    .forEach(result -> scope.branches().recordHeldVote(result.branch(), result.vote(), result.detail()));
         }
-        Conclusion conclusion = scope.branches().conclusion();
-        scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
-        LeftOutLog.write(scope, conclusion);
+        CompletionIntent intent = scope.branches().completionIntent();
+        scope.endEnlistments(intent instanceof CompletionIntent.Abort ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        LeftOutLog.write(scope, intent);
         abortMisplaced(scope);
-        carryOut(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(conclusion) : CompletionPlan.of(conclusion));
+        execute(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent));
     }
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
-    void abandon(BranchScope scope, Throwable cause) {
+    void abortAfterFailure(BranchScope scope, Throwable cause) {
         scope.branches()
                 .setRollbackOnly(
                         AbortReason.REQUESTED.wireName(),
                         "the initiator's work failed: " + cause.getClass().getName());
-        scope.endStays(HeldEnlistment.End.ABORTED);
-        Conclusion conclusion = scope.branches().conclusion();
+        scope.endEnlistments(HeldEnlistment.Outcome.ABORTED);
+        CompletionIntent intent = scope.branches().completionIntent();
         abortMisplaced(scope);
-        if (CompletionPlan.of(conclusion) instanceof CompletionPlan.Step.Abort abort) {
+        if (CompletionPlan.of(intent) instanceof CompletionPlan.Step.Abort abort) {
             try {
                 if (abort(scope, abort) instanceof CompletionPlan.Step.Unknown unknown) {
                     throw new UnknownOutcomeException(scope.transaction(), unknown.detail(), null);
@@ -135,19 +135,19 @@ final class Initiator {
         if (scope.branches().rollbackOnly().isEmpty()) {
             return;
         }
-        scope.echo().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)
+        scope.clusterCheck().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)
                 .filter(Cluster::isConfirmed)
                 .ifPresent(cluster -> queueAbort(
                         cluster,
                         scope,
-                        ClusterEcho.WRONG_CLUSTER + ": the transaction belongs to cluster "
+                        BranchClusterCheck.WRONG_CLUSTER + ": the transaction belongs to cluster "
                                 + scope.cluster().id(),
                         branches)));
     }
 
     private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {
         return !closed
-                && retries.computeIfAbsent(cluster, first -> new AbortRetries(first.client()))
+                && retries.computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
                         .add(
                                 scope.transaction(),
                                 reason,
@@ -159,7 +159,7 @@ final class Initiator {
         return clusters.get(scope.cluster()).client();
     }
 
-    private void carryOut(BranchScope scope, CompletionPlan.Step first) {
+    private void execute(BranchScope scope, CompletionPlan.Step first) {
         TransactionId id = scope.transaction();
         CompletionPlan.Step step = first;
         while (true) {
@@ -188,40 +188,40 @@ final class Initiator {
      * was decided, and otherwise releases the locks. The commit is not resent, because the caller may repeat the work meanwhile.
      */
     private CommitReply commit(BranchScope scope, List<BranchRequest> branches) {
-        List<BranchKey> own = own(scope, branches);
-        OwnBranches.Commit ownCommit = own.isEmpty() ? null : ownBranches.get().beforeCommit(own);
-        boolean alone = ownCommit != null
+        List<BranchKey> ownKeys = ownPreparedBranches(scope, branches);
+        OwnBranches.Commit ownCommit = ownKeys.isEmpty() ? null : ownBranches.get().beforeCommit(ownKeys);
+        boolean soleWriter = ownCommit != null
                 && branches.stream()
                                 .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
                                 .count()
-                        == own.size();
-        long begin = System.nanoTime();
+                        == ownKeys.size();
+        long startNanos = System.nanoTime();
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
-                    .commit(scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !alone);
+                    .commit(scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !soleWriter);
         } finally {
             boolean tooLarge = reply instanceof CommitReply.NothingDecided nothing
                     && nothing.reason().equals(AbortHeader.TOO_LARGE);
             if (!AbortRetries.isDecision(reply) && !tooLarge) {
-                clusters.get(scope.cluster()).failed();
+                clusters.get(scope.cluster()).recordFailure();
             }
             if (reply instanceof CommitReply.Unknown) {
-                abortLater(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
+                abortInBackground(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
             }
         }
-        if (reply instanceof CommitReply.Committed committed && !committed.carriedOut()) {
+        if (reply instanceof CommitReply.Committed committed && !committed.completed()) {
             // The request may already have spent part of its time waiting for the branches.
-            long end = System.nanoTime()
+            long deadline = System.nanoTime()
                     + settings.awaitCompletion().toNanos()
-                    - Math.min(System.nanoTime() - begin, AwaitHeader.LONGEST.toNanos());
-            awaitCompletion(scope, branches, ownCommit, alone, end);
+                    - Math.min(System.nanoTime() - startNanos, AwaitHeader.LONGEST.toNanos());
+            awaitCompletion(scope, branches, ownCommit, soleWriter, deadline);
         }
         return reply;
     }
 
     /** Returns the prepared branches of this service; none if the caller does not wait for the databases anyway. */
-    private List<BranchKey> own(BranchScope scope, List<BranchRequest> branches) {
+    private List<BranchKey> ownPreparedBranches(BranchScope scope, List<BranchRequest> branches) {
         return settings.awaitCompletion().isZero()
                 ? List.of()
                 : branches.stream()
@@ -235,21 +235,21 @@ final class Initiator {
     /**
      * Commits this service's branches and waits for the others.
      *
-     * @param alone whether no other service has a branch to commit
+     * @param soleWriter whether no other service has a branch to commit
      */
     private void awaitCompletion(
             BranchScope scope,
             List<BranchRequest> branches,
-            OwnBranches.@Nullable Commit own,
-            boolean alone,
-            long end) {
+            OwnBranches.@Nullable Commit ownCommit,
+            boolean soleWriter,
+            long deadline) {
         TransactionId id = scope.transaction();
         try {
-            if (own != null && own.run(Duration.ofNanos(end - System.nanoTime())) && alone) {
+            if (ownCommit != null && ownCommit.run(Duration.ofNanos(deadline - System.nanoTime())) && soleWriter) {
                 return;
             }
-            Duration left = Duration.ofNanos(end - System.nanoTime());
-            incomplete.report(id, coordinators(scope).awaitCompletion(id, branches, left), settings.awaitCompletion());
+            Duration remaining = Duration.ofNanos(deadline - System.nanoTime());
+            incompleteCommits.report(id, coordinators(scope).awaitCompletion(id, branches, remaining), settings.awaitCompletion());
         } catch (RuntimeException e) {
             // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
@@ -257,20 +257,20 @@ final class Initiator {
     }
 
     private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step) {
-        Conclusion.Abort abort = step.abort();
-        String reason = brief(abort.cause().reason() + ": " + abort.cause().detail());
+        CompletionIntent.Abort abort = step.abort();
+        String reason = sanitizeReason(abort.cause().reason() + ": " + abort.cause().detail());
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope).abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
-                abortLater(scope, reason, abort.branches(), reply);
+                abortInBackground(scope, reason, abort.branches(), reply);
             }
         }
         return CompletionPlan.afterAbort(abort, reply);
     }
 
-    private void abortLater(BranchScope scope, String reason, List<BranchRequest> branches, CommitReply reply) {
+    private void abortInBackground(BranchScope scope, String reason, List<BranchRequest> branches, CommitReply reply) {
         TransactionId id = scope.transaction();
         if (queueAbort(clusters.get(scope.cluster()), scope, reason, branches)) {
             LOG.warn(
@@ -294,8 +294,8 @@ final class Initiator {
     }
 
     /** Reduces a text to one line of printable ASCII within the contract's length limit. */
-    private static String brief(String text) {
+    private static String sanitizeReason(String text) {
         String line = text.replaceAll("[^\\x20-\\x7e]", "?");
-        return line.length() <= MAX_REASON ? line : line.substring(0, MAX_REASON);
+        return line.length() <= MAX_REASON_LENGTH ? line : line.substring(0, MAX_REASON_LENGTH);
     }
 }

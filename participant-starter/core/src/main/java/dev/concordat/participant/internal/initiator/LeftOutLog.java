@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.initiator;
 
-import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Vote;
@@ -20,23 +20,23 @@ final class LeftOutLog {
     private LeftOutLog() {}
 
     /** Must precede the commit request, because the process may die after it. */
-    static void write(BranchScope scope, Conclusion conclusion) {
-        if (conclusion instanceof Conclusion.Abort || !scope.branches().leavesOut()) {
+    static void write(BranchScope scope, CompletionIntent intent) {
+        if (intent instanceof CompletionIntent.Abort || !scope.branches().hasLeftOutBranches()) {
             return;
         }
-        List<String> listed = conclusion instanceof Conclusion.Commit commit
+        List<String> listed = intent instanceof CompletionIntent.Commit commit
                 ? commit.branches().stream()
                         .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
                         .map(BranchRequest::branch)
                         .toList()
                 : List.of();
-        List<String> known = scope.branches().leftOut();
+        List<String> leftOut = scope.branches().leftOutIds();
         // A callee's notice alone need not mean a failure: it also sends one if it has only taken a lock.
-        LOG.atLevel(known.isEmpty() ? Level.INFO : Level.WARN)
+        LOG.atLevel(leftOut.isEmpty() ? Level.INFO : Level.WARN)
                 .log(
                         "Unlisted branches are left out of the commit, transaction={}, listed={}, leftOut={}",
                         scope.transaction(),
                         listed,
-                        known);
+                        leftOut);
     }
 }

@@ -58,8 +58,8 @@ record LockExpressions(Method method, List<Expression> expressions) {
     }
 
     private Stream<String> names(@Nullable Object value) {
-        if (value instanceof Collection<?> several) {
-            return several.stream().flatMap(this::names);
+        if (value instanceof Collection<?> elements) {
+            return elements.stream().flatMap(this::names);
         }
         return ObjectUtils.isArray(value)
                 ? Stream.of(ObjectUtils.toObjectArray(value)).flatMap(this::names)

@@ -72,9 +72,9 @@ final class LockNameParts {
         public TypedValue getValueInternal(ExpressionState state) {
             TypedValue result = children[0].getValueInternal(state);
             Object value = requireIdentifying(result.getValue(), toStringAST());
-            boolean several = value instanceof Collection
+            boolean multiValued = value instanceof Collection
                     || (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[]));
-            if (appended && several) {
+            if (appended && multiValued) {
                 throw new EvaluationException("appending the collection " + toStringAST()
                         + " would lock none of its elements. Write #ids.!['customer:' + #this]");
             }
@@ -94,7 +94,7 @@ final class LockNameParts {
         while (name.length() <= LockName.MAX_LENGTH && matcher.find()) {
             String type = matcher.group(1);
             if (type.contains(".") ? type.endsWith(";") || ClassUtils.isPresent(type, null) : type.startsWith("[")) {
-                throw withoutText(type);
+                throw missingToString(type);
             }
         }
         return name;
@@ -105,12 +105,12 @@ final class LockNameParts {
             throw new EvaluationException(description + " is null or empty, so unrelated calls would share one lock");
         }
         if (!ObjectUtils.isArray(value) && ObjectUtils.identityToString(value).equals(value.toString())) {
-            throw withoutText(value.getClass().getName());
+            throw missingToString(value.getClass().getName());
         }
         return value;
     }
 
-    private static EvaluationException withoutText(String type) {
+    private static EvaluationException missingToString(String type) {
         return new EvaluationException(
                 type + " does not override toString(), so equal values would get different locks. Use its id");
     }

@@ -21,6 +21,6 @@ public interface OwnBranches {
     interface Commit {
 
         /** Commits the branches; returns whether all of them were committed within the time. */
-        boolean run(Duration within);
+        boolean run(Duration timeout);
     }
 }

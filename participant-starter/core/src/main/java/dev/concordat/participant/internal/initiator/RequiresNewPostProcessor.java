@@ -36,7 +36,7 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
 
     private static final Logger LOG = LoggerFactory.getLogger(RequiresNewPostProcessor.class);
 
-    private final Set<Method> told = ConcurrentHashMap.newKeySet();
+    private final Set<Method> logged = ConcurrentHashMap.newKeySet();
 
     @Override
     public int getOrder() {
@@ -51,30 +51,30 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof Advised advised) {
-            lookFor(advised, name);
+            instrument(advised, name);
         }
         return bean;
     }
 
     /** Also searches nested proxies, such as those of repositories. */
-    private void lookFor(Advised advised, String name) {
+    private void instrument(Advised advised, String name) {
         Advisor[] advisors = advised.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
-            if (advisors[i].getAdvice() instanceof Asking) {
+            if (advisors[i].getAdvice() instanceof MarkingInterceptor) {
                 break;
             }
             if (advisors[i].getAdvice() instanceof TransactionInterceptor local
                     && local.getTransactionAttributeSource() != null) {
-                surround(advised, name, new Declared(local.getTransactionAttributeSource()), i);
+                surround(advised, name, new RequiresNewPointcut(local.getTransactionAttributeSource()), i);
                 break;
             }
         }
         if (AopProxyUtils.getSingletonTarget(advised) instanceof Advised inner) {
-            lookFor(inner, name);
+            instrument(inner, name);
         }
     }
 
-    private void surround(Advised advised, String name, Declared declared, int position) {
+    private void surround(Advised advised, String name, RequiresNewPointcut pointcut, int position) {
         if (advised.isFrozen()) {
             LOG.warn(
                     "A bean has a frozen proxy, so its REQUIRES_NEW methods join the"
@@ -83,16 +83,16 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
                     name);
             return;
         }
-        advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(declared, new Begun()));
-        advised.addAdvisor(position, new DefaultPointcutAdvisor(declared, new Asking(told)));
+        advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new ClearingInterceptor()));
+        advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new MarkingInterceptor(logged)));
     }
 
     /** Matches only {@code REQUIRES_NEW} methods, so that other methods are unaffected. */
-    private static final class Declared extends StaticMethodMatcherPointcut {
+    private static final class RequiresNewPointcut extends StaticMethodMatcherPointcut {
 
         private final TransactionAttributeSource source;
 
-        Declared(TransactionAttributeSource source) {
+        RequiresNewPointcut(TransactionAttributeSource source) {
             this.source = source;
         }
 
@@ -114,23 +114,23 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         }
     }
 
-    private record Asking(Set<Method> told) implements MethodInterceptor {
+    private record MarkingInterceptor(Set<Method> logged) implements MethodInterceptor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             BranchScope scope = BranchScope.current().orElse(null);
-            boolean independent = scope != null && !RequiresNew.isOfCall(scope);
-            if (independent && told.add(call.getMethod())) {
+            boolean independent = scope != null && !RequiresNew.isIncomingCall(scope);
+            if (independent && logged.add(call.getMethod())) {
                 LOG.info(
                         "A REQUIRES_NEW method commits independently of global transactions, method={}",
                         call.getMethod());
             }
             PersistenceContexts contexts = independent ? PersistenceContexts.suspend(call.getArguments()) : null;
-            RequiresNew.Asked asked = RequiresNew.isAsked();
+            RequiresNew.Mark mark = RequiresNew.mark();
             try {
                 return call.proceed();
             } finally {
-                asked.close();
+                mark.close();
                 if (contexts != null) {
                     contexts.resume();
                 }
@@ -138,15 +138,15 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         }
     }
 
-    private record Begun() implements MethodInterceptor {
+    private record ClearingInterceptor() implements MethodInterceptor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            RequiresNew.Asked none = RequiresNew.isNotAsked();
+            RequiresNew.Mark cleared = RequiresNew.clearMark();
             try {
                 return call.proceed();
             } finally {
-                none.close();
+                cleared.close();
             }
         }
     }

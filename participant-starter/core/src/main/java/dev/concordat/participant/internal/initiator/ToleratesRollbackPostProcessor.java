@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.ToleratesRollback;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.ComposablePointcut;
@@ -20,7 +20,7 @@ public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwa
         // Before the post-processor of @Async, so that this advice is inside it and runs on the method's thread.
         setOrder(LOWEST_PRECEDENCE - 1);
         MethodInterceptor tolerating = call -> {
-            LocalWorks.Tolerance tolerance = LocalWorks.tolerate();
+            LocalWorkResolver.Tolerance tolerance = LocalWorkResolver.tolerate();
             try {
                 return call.proceed();
             } finally {

@@ -5,7 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.IndependentPackages;
-import dev.concordat.participant.internal.jdbc.Databases.Home;
+import dev.concordat.participant.internal.jdbc.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
@@ -26,7 +26,7 @@ public final class BranchEnlistment {
     private final Supplier<BranchSettings> settings;
     private final Supplier<Databases> databases;
     private final Supplier<DeferredCallbacks> callbacks;
-    private final Supplier<OutsideWrites> outside;
+    private final Supplier<OutsideWrites> outsideWrites;
     private final IndependentPackages independentPackages;
     private final Dialects dialects = new Dialects();
 
@@ -41,8 +41,8 @@ public final class BranchEnlistment {
             Supplier<BranchSettings> settings,
             Supplier<Databases> databases,
             Supplier<DeferredCallbacks> callbacks,
-            Supplier<OutsideWrites> outside) {
-        this(settings, databases, callbacks, outside, IndependentPackages.DEFAULTS);
+            Supplier<OutsideWrites> outsideWrites) {
+        this(settings, databases, callbacks, outsideWrites, IndependentPackages.DEFAULTS);
     }
 
     /** Also takes the packages whose transactions are never branches. */
@@ -50,10 +50,10 @@ public final class BranchEnlistment {
             Supplier<BranchSettings> settings,
             Supplier<Databases> databases,
             Supplier<DeferredCallbacks> callbacks,
-            Supplier<OutsideWrites> outside,
+            Supplier<OutsideWrites> outsideWrites,
             IndependentPackages independentPackages) {
         this.independentPackages = independentPackages;
-        this.outside = SingletonSupplier.of(outside);
+        this.outsideWrites = SingletonSupplier.of(outsideWrites);
         this.settings = SingletonSupplier.of(settings);
         this.databases = databases;
         this.callbacks = callbacks;
@@ -74,82 +74,82 @@ public final class BranchEnlistment {
                 .toList();
     }
 
-    OutsideWrites outside() {
-        return outside.get();
+    OutsideWrites outsideWrites() {
+        return outsideWrites.get();
     }
 
     /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
     boolean mayHold(BranchScope scope) {
-        return scope.prepare() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
+        return scope.prepareMode() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
     }
 
     /**
      * Opens a branch on the application's {@code connection}, unless it joins a held transaction, which has its own.
      */
-    LocalBranch newBranch(BranchScope scope, Connection connection, DriverView driver, OwnConnection own)
+    LocalBranch newBranch(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
             throws SQLException {
         try {
-            return open(scope, connection, driver, own);
+            return open(scope, connection, driver, applicationConnection);
         } catch (BranchRefusedException refused) {
-            scope.branches().refused();
+            scope.branches().recordRefusal();
             throw refused;
         }
     }
 
-    private LocalBranch open(BranchScope scope, Connection connection, DriverView driver, OwnConnection own)
+    private LocalBranch open(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
             throws SQLException {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
         }
-        Home.At home = home(scope, connection);
-        String refusal = home.database().admission().refusal(scope);
+        Location.Found location = locate(scope, connection);
+        String refusal = location.database().admission().refusal(scope);
         if (refusal != null) {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }
-        HeldTransactions held = home.database().resource().held();
+        HeldTransactions held = location.database().resource().held();
         boolean readOnly = driver.isReadOnly(connection);
-        boolean joins = mayHold(scope) && held.holds(scope.transaction());
-        SlotGate.Slot slot = readOnly || joins ? SlotGate.none() : claim(scope, home);
+        boolean joinsHeld = mayHold(scope) && held.holds(scope.transaction());
+        SlotAllocator.Slot slot = readOnly || joinsHeld ? SlotAllocator.noSlot() : claimSlot(scope, location);
         try {
             // A read-only transaction with no earlier held work to read does not need to hold a connection.
-            if (joins || (mayHold(scope) && !readOnly)) {
+            if (joinsHeld || (mayHold(scope) && !readOnly)) {
                 return held.begin(
-                        scope, home.tag(), own, founded -> transaction(scope, home, driver(founded), false, slot));
+                        scope, location.tag(), applicationConnection, heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
             }
-            return EarlyBranch.begin(
-                    scope, transaction(scope, home, driver, readOnly, slot), connection, callbacks.get());
+            return EarlyPrepareBranch.begin(
+                    scope, newTransaction(scope, location, driver, readOnly, slot), connection, callbacks.get());
         } finally {
-            slot.giveBack();
+            slot.releaseIfUnassigned();
         }
     }
 
-    private BranchTransaction transaction(
-            BranchScope scope, Home.At home, DriverView driver, boolean readOnly, SlotGate.Slot slot) {
-        BranchKey key = scope.key(BranchTransaction.open(scope.branches(), home.tag()));
-        BranchSettings now = settings.get();
+    private BranchTransaction newTransaction(
+            BranchScope scope, Location.Found location, DriverView driver, boolean readOnly, SlotAllocator.Slot slot) {
+        BranchKey key = scope.key(BranchTransaction.open(scope.branches(), location.tag()));
+        BranchSettings currentSettings = settings.get();
         return new BranchTransaction(
                 scope.branches(),
                 new BranchStart(
-                        now.owner(),
+                        currentSettings.owner(),
                         key,
                         driver,
-                        home.reached(),
-                        now.lockTimeout(),
+                        location.metadata(),
+                        currentSettings.lockTimeout(),
                         scope.timeLeft(),
                         readOnly,
-                        now.waits()),
-                new BranchTransaction.Site(home.database().resource().branches(), home.tag(), home.isReplica()),
+                        currentSettings.waits()),
+                new BranchTransaction.Location(location.database().resource().branches(), location.tag(), location.isReplica()),
                 slot);
     }
 
-    private static SlotGate.Slot claim(BranchScope scope, Home.At home) {
-        return home.database()
+    private static SlotAllocator.Slot claimSlot(BranchScope scope, Location.Found location) {
+        return location.database()
                 .resource()
                 .slots()
                 .claim(
-                        home.reached().database(),
+                        location.metadata().database(),
                         scope.transaction(),
-                        scope.branches().before(),
+                        scope.branches().priorBranchCount(),
                         scope.timeLeft());
     }
 
@@ -157,18 +157,18 @@ public final class BranchEnlistment {
      * Finds the connection's database. Refuses a branch that phase two could not finish, because it would stay prepared
      * regardless of the decision.
      */
-    private Home.At home(BranchScope scope, Connection connection) throws SQLException {
-        Home home = databases.get().homeOf(connection);
-        if (home instanceof Home.At at) {
-            return at;
+    private Location.Found locate(BranchScope scope, Connection connection) throws SQLException {
+        Location location = databases.get().locate(connection);
+        if (location instanceof Location.Found found) {
+            return found;
         }
-        String reason = ((Home.Nowhere) home).reason();
+        String reason = ((Location.NotFound) location).reason();
         scope.branches().setRollbackOnly("vote-refused", reason);
         throw new BranchRefusedException(scope.transaction(), reason, null);
     }
 
     /** Whether statements outside a local transaction are prevented from writing. */
-    boolean closesAutoCommit() {
+    boolean blocksAutoCommitWrites() {
         return !settings.get().allowAutoCommitWrites();
     }
 }

@@ -5,7 +5,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.OrderRouting;
-import dev.concordat.participant.internal.branch.OrderRouting.Course;
+import dev.concordat.participant.internal.branch.OrderRouting.Route;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.CommitResult;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class BranchSearch {
     static List<ParticipatingDatabase> onePerDatabase(List<ParticipatingDatabase> all, BranchKey key) {
         Map<Object, List<ParticipatingDatabase>> byDatabase = new LinkedHashMap<>();
         all.forEach(database -> byDatabase
-                .computeIfAbsent(Databases.mark(database), none -> new ArrayList<>())
+                .computeIfAbsent(Databases.identityKey(database), unused -> new ArrayList<>())
                 .add(database));
         return byDatabase.values().stream()
                 .map(roles -> roles.size() == 1 ? roles.get(0) : owner(roles, key))
@@ -38,82 +38,82 @@ final class BranchSearch {
     }
 
     private static ParticipatingDatabase owner(List<ParticipatingDatabase> roles, BranchKey key) {
-        for (ParticipatingDatabase reached : roles) {
+        for (ParticipatingDatabase candidate : roles) {
             try {
-                String owner = reached.resource().ownerOf(key).orElse(null);
+                String owner = candidate.resource().ownerOf(key).orElse(null);
                 return roles.stream()
-                        .filter(database -> database.introduction()
-                                .filter(known -> known.role().equals(owner))
+                        .filter(database -> database.metadata()
+                                .filter(metadata -> metadata.role().equals(owner))
                                 .isPresent())
                         .findFirst()
-                        .orElse(reached);
+                        .orElse(candidate);
             } catch (RuntimeException e) {
-                outOfReach(reached, e);
+                reportUnreachable(candidate, e);
             }
         }
         return roles.get(0);
     }
 
     /**
-     * Executes an order in the candidate database that has the branch. {@code elsewhere} means that the branch may be
+     * Executes an order in the candidate database that has the branch. {@code mayBeElsewhere} means that the branch may be
      * in none of the candidates.
      */
-    static OrderResult carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean elsewhere) {
+    static OrderResult execute(Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean mayBeElsewhere) {
         List<Optional<BranchEvidence>> found = new ArrayList<>();
         if (order != Order.ABORT) {
-            candidates.forEach(database -> found.add(look(database, key)));
+            candidates.forEach(database -> found.add(readEvidence(database, key)));
         }
-        if (elsewhere) {
+        if (mayBeElsewhere) {
             found.add(Optional.empty());
         }
-        Course course = OrderRouting.course(order, found);
-        if (course instanceof Course.To to) {
-            return candidates.get(to.position()).resource().carryOut(order, key);
+        Route route = OrderRouting.route(order, found);
+        if (route instanceof Route.ToOne single) {
+            return candidates.get(single.position()).resource().carryOut(order, key);
         }
-        if (course instanceof Course.Answered answered) {
-            return new OrderResult(answered.answer().result(), answered.answer().detail());
+        if (route instanceof Route.Resolved resolved) {
+            return new OrderResult(resolved.result().result(), resolved.result().detail());
         }
-        if (course instanceof Course.NotNow notNow) {
-            return notNow(order, notNow.reason());
+        if (route instanceof Route.Retry retry) {
+            return retry(order, retry.reason());
         }
-        List<BranchAction.@Nullable Answer> answers = new ArrayList<>();
-        candidates.forEach(database -> answers.add(tryOne(database, order, key)));
-        BranchAction.Answer together = OrderRouting.together(order, answers);
-        return together == null
-                ? notNow(order, "a database that may contain this branch is unreachable")
-                : new OrderResult(together.result(), together.detail());
+        List<BranchAction.@Nullable Result> results = new ArrayList<>();
+        candidates.forEach(database -> results.add(tryExecute(database, order, key)));
+        BranchAction.Result combined = OrderRouting.combine(order, results);
+        return combined == null
+                ? retry(order, "a database that may contain this branch is unreachable")
+                : new OrderResult(combined.result(), combined.detail());
     }
 
-    private static OrderResult notNow(Order order, String reason) {
+    private static OrderResult retry(Order order, String reason) {
         if (order == Order.COMMIT) {
             return new OrderResult(CommitResult.RETRY, reason);
         }
         throw new IllegalStateException(reason);
     }
 
-    private static Optional<BranchEvidence> look(ParticipatingDatabase database, BranchKey key) {
+    private static Optional<BranchEvidence> readEvidence(ParticipatingDatabase database, BranchKey key) {
         try {
-            Optional<BranchEvidence> seen = Optional.of(database.resource().look(key));
-            database.isFound();
-            return seen;
+            Optional<BranchEvidence> evidence = Optional.of(database.resource().readEvidence(key));
+            database.markReachable();
+            return evidence;
         } catch (RuntimeException e) {
-            outOfReach(database, e);
+            reportUnreachable(database, e);
             return Optional.empty();
         }
     }
 
-    private static BranchAction.@Nullable Answer tryOne(ParticipatingDatabase database, Order order, BranchKey key) {
+    private static BranchAction.@Nullable Result tryExecute(ParticipatingDatabase database, Order order, BranchKey key) {
         try {
-            OrderResult answer = database.resource().carryOut(order, key);
-            return new BranchAction.Answer(answer.result(), answer.detail());
+            OrderResult result = database.resource().carryOut(order, key);
+            return new BranchAction.Result(result.result(), result.detail());
         } catch (RuntimeException e) {
-            outOfReach(database, e);
+            reportUnreachable(database, e);
             return null;
         }
     }
 
-    static void outOfReach(ParticipatingDatabase database, RuntimeException e) {
-        if (database.isLost()) {
+    static void reportUnreachable(ParticipatingDatabase database, RuntimeException e) {
+        if (database.markUnreachable()) {
             LOG.warn("A database is unreachable, dataSource={}, problem={}", database.source(), e.toString());
         }
         LOG.debug("A database is unreachable, dataSource={}", database.source(), e);

@@ -22,9 +22,9 @@ final class BranchTransaction {
     private static final Logger LOG = LoggerFactory.getLogger(BranchTransaction.class);
 
     private final BranchStart start;
-    private final Site site;
-    private final @Nullable BranchKey givenOut;
-    private final SlotGate.Slot slot;
+    private final Location location;
+    private final @Nullable BranchKey callerKey;
+    private final SlotAllocator.Slot slot;
     private final OpenBranch open;
 
     /**
@@ -33,20 +33,20 @@ final class BranchTransaction {
      * @param tag suffix of the database's branch ids; null if there is no other database
      * @param replica whether the connection reached a standby, where phase two could not finish the branch
      */
-    record Site(PreparedBranches branches, @Nullable String tag, boolean replica) {}
+    record Location(PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
     /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
-    BranchTransaction(BranchRegistry registry, BranchStart start, Site site, SlotGate.Slot slot) {
+    BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
         this.start = start;
-        this.site = site;
-        this.givenOut = site.tag() == null
+        this.location = location;
+        this.callerKey = location.tag() == null
                 ? null
-                : registry.givenOut(start.key().branch(), site.tag())
+                : registry.callerAssignedId(start.key().branch(), location.tag())
                         .map(start.key()::withBranch)
                         .orElse(null);
-        this.open = site.branches().store().open(start);
+        this.open = location.branches().store().open(start);
         this.slot = slot;
-        slot.isTaken();
+        slot.markAssigned();
     }
 
     /** Assigns a branch id to the local transaction that begins in this scope. */
@@ -63,27 +63,27 @@ final class BranchTransaction {
     }
 
     PreparedBranches branches() {
-        return site.branches();
+        return location.branches();
     }
 
     /** Returns the dialect's side of the transaction, which observes its statements. */
-    OpenBranch work() {
+    OpenBranch openBranch() {
         return open;
     }
 
     /** Stops monitoring the transaction and releases its slot, as no more work follows. */
-    void isOver() {
-        open.isOver();
-        slot.isOver();
+    void onEnd() {
+        open.onEnd();
+        slot.onEnd();
     }
 
     /**
      * Describes a conflict with rows of another branch of the same global transaction, if any. Call it just before the
      * rollback, while the locks can still be inspected.
      */
-    Optional<String> overlap() {
+    Optional<String> describeSelfConflict() {
         try {
-            return branches().overlap(key(), start.session().backend());
+            return branches().describeSelfConflict(key(), start.session().backend());
         } catch (RuntimeException e) {
             // The check only improves an error message.
             LOG.debug(
@@ -102,12 +102,12 @@ final class BranchTransaction {
      *
      * @param timeLeft time until the deadline, never negative
      */
-    BranchEnding.Ended end(Connection connection, Duration timeLeft) {
-        open.isOver();
+    BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
+        open.onEnd();
         try {
-            return new BranchEnding(start, open, branches(), slot, givenOut, site.replica()).vote(connection, timeLeft);
+            return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica()).vote(connection, timeLeft);
         } finally {
-            slot.isOver();
+            slot.onEnd();
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
@@ -52,7 +52,7 @@ final class ConnectionTransaction {
     }
 
     private Connection connection() {
-        return target.present();
+        return target.current();
     }
 
     /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
@@ -62,24 +62,24 @@ final class ConnectionTransaction {
                 && sql != null
                 && scope.isPresent()
                 && enlistment.mayHold(scope.get())
-                && guard.driver().rules().traits(sql).setsSession()) {
+                && guard.driver().rules().traits(sql).setsSessionState()) {
             target.markSessionModified();
         }
         LocalBranch current = branch;
         if (current != null) {
             requireSameSession(current);
-            if (current.isGone()) {
+            if (current.hasEnded()) {
                 branch = null;
-                throw current.endedElsewhere();
+                throw current.onEndedExternally();
             }
             if (scope.isEmpty() || scope.get() != current.scope()) {
-                throw Refusals.notOfThisBranch(current.key());
+                throw Refusals.foreignStatement(current.key());
             }
-            current.uses(sql);
+            current.inspectSql(sql);
         } else if (scope.isEmpty() || independent) {
-            unenlisted.allowIfPermitted();
+            unenlisted.applyWritePolicy();
         } else if (connection().getAutoCommit()) {
-            unenlisted.autoCommit(scope.get(), sql);
+            unenlisted.guardAutoCommit(scope.get(), sql);
         } else {
             begin(scope.get(), sql);
         }
@@ -111,10 +111,10 @@ final class ConnectionTransaction {
         target.markUnwrapped();
         beforeOperation(null);
         if (branch instanceof HeldWork) {
-            throw Refusals.unseenInConversation(branch.key().transaction());
+            throw Refusals.unwrapInConversation(branch.key().transaction());
         }
         if (branch != null) {
-            branch.isPassedBy();
+            branch.onUnwrap();
         }
     }
 
@@ -124,7 +124,7 @@ final class ConnectionTransaction {
             return;
         }
         if (scope.isReadOnly()) {
-            unenlisted.readOnlyCall(scope, sql);
+            unenlisted.guardReadOnlyCall(scope, sql);
             return;
         }
         if (sql != null && guard.driver().rules().precedesTransaction(sql)) {
@@ -135,7 +135,7 @@ final class ConnectionTransaction {
             target.switchTo(opened.connection());
         }
         branch = opened;
-        opened.uses(sql);
+        opened.inspectSql(sql);
     }
 
     /** Rolls back both sessions and marks the global transaction rollback-only if a branch has changed its session. */
@@ -145,7 +145,7 @@ final class ConnectionTransaction {
             return;
         }
         current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
-        current.transaction().work().rollBack(connection());
+        current.transaction().openBranch().rollBack(connection());
         throw Refusals.sessionSwitched(current.key().transaction());
     }
 
@@ -154,7 +154,7 @@ final class ConnectionTransaction {
         boolean wasOpen = before == DriverView.State.OPEN || before == DriverView.State.FAILED;
         if (wasOpen && guard.driver().state() == DriverView.State.IDLE) {
             branch = null;
-            throw current.endedElsewhere();
+            throw current.onEndedExternally();
         }
     }
 
@@ -166,7 +166,7 @@ final class ConnectionTransaction {
             commit();
         }
         if (!on) {
-            unenlisted.allowIfPermitted();
+            unenlisted.applyWritePolicy();
         }
         connection().setAutoCommit(on);
         independent = false;
@@ -174,7 +174,7 @@ final class ConnectionTransaction {
 
     void commit() throws SQLException {
         if (branch == null
-                && guard.knownDriver() != null
+                && guard.cachedDriver() != null
                 && !connection().getAutoCommit()
                 && guard.driver().state() != DriverView.State.IDLE) {
             // Work on the unwrapped driver connection has bypassed this wrapper.
@@ -184,7 +184,7 @@ final class ConnectionTransaction {
         branch = null;
         if (ending == null) {
             independent = false;
-            unenlisted.committing();
+            unenlisted.beforeCommit();
             connection().commit();
             return;
         }
@@ -229,12 +229,12 @@ final class ConnectionTransaction {
             if (open != null && !connection().isClosed()) {
                 branch = null;
                 try {
-                    open.isLeftOpen();
+                    open.onCloseWhileOpen();
                 } finally {
                     afterBranch(open);
                 }
             }
-            guard.offBeforeThePool();
+            guard.resetBeforeClose();
         } finally {
             onConnectionLost();
             connection().close();
@@ -242,10 +242,10 @@ final class ConnectionTransaction {
     }
 
     void abort(Executor executor) throws SQLException {
-        boolean inOwnBranch = branch instanceof EarlyBranch;
+        boolean inOwnBranch = branch instanceof EarlyPrepareBranch;
         onConnectionLost();
         if (inOwnBranch) {
-            Connections.discard(connection());
+            ConnectionCleanup.discard(connection());
         } else {
             connection().abort(executor);
         }
@@ -256,7 +256,7 @@ final class ConnectionTransaction {
         branch = null;
         independent = false;
         if (ended != null) {
-            ended.isLost();
+            ended.onConnectionLost();
             afterBranch(ended);
         }
     }

@@ -27,13 +27,13 @@ final class DatabaseRouter implements DefaultResource {
     private static final String SHARED_LANE = "several";
 
     private final List<ParticipatingDatabase> all;
-    private final Copies copies;
+    private final DatabaseTopology databaseTopology;
     private final BooleanSupplier hasPendingDataSources;
 
     /** {@code all} is the registry's live list. A DataSource is pending until its bean is created. */
-    DatabaseRouter(List<ParticipatingDatabase> all, Copies copies, BooleanSupplier hasPendingDataSources) {
+    DatabaseRouter(List<ParticipatingDatabase> all, DatabaseTopology databaseTopology, BooleanSupplier hasPendingDataSources) {
         this.all = all;
-        this.copies = copies;
+        this.databaseTopology = databaseTopology;
         this.hasPendingDataSources = hasPendingDataSources;
     }
 
@@ -46,12 +46,12 @@ final class DatabaseRouter implements DefaultResource {
 
     private List<ParticipatingDatabase> candidates(BranchKey key) {
         List<ParticipatingDatabase> tagged = tagged(key);
-        return tagged.isEmpty() ? copies.participating() : tagged;
+        return tagged.isEmpty() ? databaseTopology.participating() : tagged;
     }
 
     private List<ParticipatingDatabase> tagged(BranchKey key) {
         String tag = tagOf(key);
-        return tag == null ? List.of() : copies.tagged(tag);
+        return tag == null ? List.of() : databaseTopology.withTag(tag);
     }
 
     private static @Nullable String tagOf(BranchKey key) {
@@ -73,14 +73,14 @@ final class DatabaseRouter implements DefaultResource {
     @Override
     public CommitOutcome commit(BranchKey key) {
         List<ParticipatingDatabase> candidates = candidates(key);
-        List<Object> before = Databases.marks(candidates);
+        List<Object> before = Databases.identityKeys(candidates);
         CommitOutcome outcome = route(Order.COMMIT, key, candidates).asCommit();
         if (outcome.result() != CommitResult.HAZARD) {
             return outcome;
         }
         // After a restart, two entries for one database look like clones until both have reconnected.
-        boolean regrouped = candidates.size() > 1 && !before.equals(Databases.marks(candidates));
-        return regrouped || copies.isAnyUnknown() || mayBeOnStandby(key)
+        boolean regrouped = candidates.size() > 1 && !before.equals(Databases.identityKeys(candidates));
+        return regrouped || databaseTopology.isAnyUnknown() || mayBeOnStandby(key)
                 ? CommitOutcome.retry("a database that may contain this branch is unreachable or a standby")
                 : outcome;
     }
@@ -90,7 +90,7 @@ final class DatabaseRouter implements DefaultResource {
         return tagged(key).isEmpty()
                 && all.stream()
                         .anyMatch(database ->
-                                database.isStandby() && (tagOf(key) != null || !copies.isReplica(database)));
+                                database.isStandby() && (tagOf(key) != null || !databaseTopology.isReplica(database)));
     }
 
     private OrderResult route(Order order, BranchKey key, List<ParticipatingDatabase> entries) {
@@ -101,13 +101,13 @@ final class DatabaseRouter implements DefaultResource {
         }
         if (order != Order.ABORT) {
             Optional<ParticipatingDatabase> prepared = candidates.stream()
-                    .filter(database -> database.resource().remembers(key))
+                    .filter(database -> database.resource().isKnownLocally(key))
                     .findFirst();
             if (prepared.isPresent()) {
                 return prepared.get().resource().carryOut(order, key);
             }
         }
-        return BranchSearch.carryOut(order, key, candidates, elsewhere);
+        return BranchSearch.execute(order, key, candidates, elsewhere);
     }
 
     /**
@@ -119,15 +119,15 @@ final class DatabaseRouter implements DefaultResource {
     }
 
     @Override
-    public void disown(BranchKey key) {
-        all.forEach(database -> database.resource().disown(key));
+    public void rollBackIfHeld(BranchKey key) {
+        all.forEach(database -> database.resource().rollBackIfHeld(key));
     }
 
     @Override
     public RollbackOutcome withdraw(BranchKey key) {
         List<ParticipatingDatabase> candidates = BranchSearch.onePerDatabase(candidates(key), key);
         for (ParticipatingDatabase database : candidates) {
-            if (candidates.size() == 1 || database.resource().remembers(key)) {
+            if (candidates.size() == 1 || database.resource().isKnownLocally(key)) {
                 return database.resource().withdraw(key);
             }
         }
@@ -140,14 +140,14 @@ final class DatabaseRouter implements DefaultResource {
         List<PreparedBranch> found = new ArrayList<>();
         RuntimeException problem = null;
         int reachable = 0;
-        for (ParticipatingDatabase database : copies.participating()) {
+        for (ParticipatingDatabase database : databaseTopology.participating()) {
             try {
                 found.addAll(database.inDoubt());
-                database.isFound();
+                database.markReachable();
                 reachable++;
             } catch (RuntimeException e) {
                 problem = e;
-                BranchSearch.outOfReach(database, e);
+                BranchSearch.reportUnreachable(database, e);
             }
         }
         if (problem != null && reachable == 0) {

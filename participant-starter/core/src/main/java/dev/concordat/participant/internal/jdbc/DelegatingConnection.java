@@ -28,8 +28,8 @@ abstract class DelegatingConnection implements Connection {
     abstract Connection delegate();
 
     @Override
-    public String nativeSQL(String first) throws SQLException {
-        return delegate().nativeSQL(first);
+    public String nativeSQL(String sql) throws SQLException {
+        return delegate().nativeSQL(sql);
     }
 
     @Override
@@ -48,8 +48,8 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public void setReadOnly(boolean first) throws SQLException {
-        delegate().setReadOnly(first);
+    public void setReadOnly(boolean readOnly) throws SQLException {
+        delegate().setReadOnly(readOnly);
     }
 
     @Override
@@ -58,8 +58,8 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public void setCatalog(String first) throws SQLException {
-        delegate().setCatalog(first);
+    public void setCatalog(String catalog) throws SQLException {
+        delegate().setCatalog(catalog);
     }
 
     @Override
@@ -68,8 +68,8 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public void setTransactionIsolation(int first) throws SQLException {
-        delegate().setTransactionIsolation(first);
+    public void setTransactionIsolation(int level) throws SQLException {
+        delegate().setTransactionIsolation(level);
     }
 
     @Override
@@ -93,13 +93,13 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public void setTypeMap(Map<String, Class<?>> first) throws SQLException {
-        delegate().setTypeMap(first);
+    public void setTypeMap(Map<String, Class<?>> map) throws SQLException {
+        delegate().setTypeMap(map);
     }
 
     @Override
-    public void setHoldability(int first) throws SQLException {
-        delegate().setHoldability(first);
+    public void setHoldability(int holdability) throws SQLException {
+        delegate().setHoldability(holdability);
     }
 
     @Override
@@ -113,18 +113,18 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public Savepoint setSavepoint(String first) throws SQLException {
-        return delegate().setSavepoint(first);
+    public Savepoint setSavepoint(String name) throws SQLException {
+        return delegate().setSavepoint(name);
     }
 
     @Override
-    public void rollback(Savepoint first) throws SQLException {
-        delegate().rollback(first);
+    public void rollback(Savepoint savepoint) throws SQLException {
+        delegate().rollback(savepoint);
     }
 
     @Override
-    public void releaseSavepoint(Savepoint first) throws SQLException {
-        delegate().releaseSavepoint(first);
+    public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+        delegate().releaseSavepoint(savepoint);
     }
 
     @Override
@@ -148,13 +148,13 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public boolean isValid(int first) throws SQLException {
-        return delegate().isValid(first);
+    public boolean isValid(int timeout) throws SQLException {
+        return delegate().isValid(timeout);
     }
 
     @Override
-    public void setClientInfo(String first, String second) throws SQLClientInfoException {
-        delegate().setClientInfo(first, second);
+    public void setClientInfo(String first, String value) throws SQLClientInfoException {
+        delegate().setClientInfo(first, value);
     }
 
     @Override
@@ -163,8 +163,8 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public @Nullable String getClientInfo(String first) throws SQLException {
-        return delegate().getClientInfo(first);
+    public @Nullable String getClientInfo(String name) throws SQLException {
+        return delegate().getClientInfo(name);
     }
 
     @Override
@@ -173,18 +173,18 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public Array createArrayOf(String first, Object[] second) throws SQLException {
-        return delegate().createArrayOf(first, second);
+    public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
+        return delegate().createArrayOf(typeName, elements);
     }
 
     @Override
-    public Struct createStruct(String first, Object[] second) throws SQLException {
-        return delegate().createStruct(first, second);
+    public Struct createStruct(String typeName, Object[] attributes) throws SQLException {
+        return delegate().createStruct(typeName, attributes);
     }
 
     @Override
-    public void setSchema(String first) throws SQLException {
-        delegate().setSchema(first);
+    public void setSchema(String schema) throws SQLException {
+        delegate().setSchema(schema);
     }
 
     @Override
@@ -193,8 +193,8 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public void setNetworkTimeout(Executor first, int second) throws SQLException {
-        delegate().setNetworkTimeout(first, second);
+    public void setNetworkTimeout(Executor executor, int milliseconds) throws SQLException {
+        delegate().setNetworkTimeout(executor, milliseconds);
     }
 
     @Override
@@ -213,23 +213,23 @@ abstract class DelegatingConnection implements Connection {
     }
 
     @Override
-    public boolean setShardingKeyIfValid(ShardingKey first, ShardingKey second, int third) throws SQLException {
-        return delegate().setShardingKeyIfValid(first, second, third);
+    public boolean setShardingKeyIfValid(ShardingKey shardingKey, ShardingKey second, int timeout) throws SQLException {
+        return delegate().setShardingKeyIfValid(shardingKey, second, timeout);
     }
 
     @Override
-    public boolean setShardingKeyIfValid(ShardingKey first, int second) throws SQLException {
-        return delegate().setShardingKeyIfValid(first, second);
+    public boolean setShardingKeyIfValid(ShardingKey shardingKey, int second) throws SQLException {
+        return delegate().setShardingKeyIfValid(shardingKey, second);
     }
 
     @Override
-    public void setShardingKey(ShardingKey first, ShardingKey second) throws SQLException {
-        delegate().setShardingKey(first, second);
+    public void setShardingKey(ShardingKey shardingKey, ShardingKey superShardingKey) throws SQLException {
+        delegate().setShardingKey(shardingKey, superShardingKey);
     }
 
     @Override
-    public void setShardingKey(ShardingKey first) throws SQLException {
-        delegate().setShardingKey(first);
+    public void setShardingKey(ShardingKey shardingKey) throws SQLException {
+        delegate().setShardingKey(shardingKey);
     }
 
     @Override

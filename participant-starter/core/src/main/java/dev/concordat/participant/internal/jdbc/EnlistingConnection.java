@@ -17,7 +17,7 @@ import org.springframework.jdbc.datasource.ConnectionProxy;
  * The JDBC connection that the application sees. It forwards transaction control to {@link ConnectionTransaction}, which
  * turns local transactions into branches, and statement executions to {@link StatementInterceptor}.
  */
-final class EnlistingConnection extends WatchedConnection implements ConnectionProxy {
+final class EnlistingConnection extends InterceptingConnection implements ConnectionProxy {
 
     private final TargetConnection target;
     private final IndependentTransactionDetector detector;
@@ -40,7 +40,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     Connection delegate() {
-        return target.present();
+        return target.current();
     }
 
     StatementInterceptor interceptor() {
@@ -48,13 +48,13 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     }
 
     /** Code of the independent packages took this connection from the DataSource itself, and manages its transactions. */
-    void belongsToIndependentCode() {
+    void markAcquiredByIndependentCode() {
         detector.markAcquiredByIndependentCode();
     }
 
     @Override
-    public void setAutoCommit(boolean on) throws SQLException {
-        transaction.setAutoCommit(on);
+    public void setAutoCommit(boolean enabled) throws SQLException {
+        transaction.setAutoCommit(enabled);
     }
 
     @Override
@@ -78,15 +78,15 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     }
 
     @Override
-    public void setReadOnly(boolean on) throws SQLException {
-        target.setReadOnly(on);
+    public void setReadOnly(boolean enabled) throws SQLException {
+        target.setReadOnly(enabled);
     }
 
     @Override
     public void setSchema(String schema) throws SQLException {
         target.recordSchema(schema);
         if (transaction.branch() instanceof HeldWork work) {
-            throw Refusals.sessionInConversation(work.key().transaction());
+            throw Refusals.schemaChangeInConversation(work.key().transaction());
         }
         super.setSchema(schema);
     }
@@ -99,26 +99,26 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     public Savepoint setSavepoint() throws SQLException {
-        forStatements();
+        statementConnection();
         beforeImplicitBegin();
-        Savepoint[] made = new Savepoint[1];
-        runSavepointOperation(() -> made[0] = super.setSavepoint());
-        return made[0];
+        Savepoint[] created = new Savepoint[1];
+        runSavepointOperation(() -> created[0] = super.setSavepoint());
+        return created[0];
     }
 
     @Override
     public Savepoint setSavepoint(String name) throws SQLException {
-        forStatements();
+        statementConnection();
         beforeImplicitBegin();
-        Savepoint[] made = new Savepoint[1];
-        runSavepointOperation(() -> made[0] = super.setSavepoint(name));
-        return made[0];
+        Savepoint[] created = new Savepoint[1];
+        runSavepointOperation(() -> created[0] = super.setSavepoint(name));
+        return created[0];
     }
 
     @Override
     public void rollback(Savepoint savepoint) throws SQLException {
         if (transaction.branch() instanceof HeldWork work) {
-            work.goesBack();
+            work.onRollback();
         }
         runSavepointOperation(() -> super.rollback(savepoint));
     }
@@ -128,11 +128,11 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         runSavepointOperation(() -> super.releaseSavepoint(savepoint));
     }
 
-    private void runSavepointOperation(HeldWork.Step step) throws SQLException {
+    private void runSavepointOperation(HeldWork.SqlAction sqlAction) throws SQLException {
         if (transaction.branch() instanceof HeldWork work) {
-            work.onLine(step);
+            work.runExclusively(sqlAction);
         } else {
-            step.run();
+            sqlAction.run();
         }
     }
 
@@ -156,9 +156,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     public DatabaseMetaData getMetaData() throws SQLException {
-        DatabaseMetaData real = super.getMetaData();
+        DatabaseMetaData metadata = super.getMetaData();
         return (DatabaseMetaData) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (self, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("getConnection")) {
                         return this;
                     }
@@ -166,7 +166,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                         beforeImplicitBegin();
                     }
                     try {
-                        return method.invoke(real, arguments);
+                        return method.invoke(metadata, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getTargetException();
                     }
@@ -174,15 +174,15 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     }
 
     @Override
-    <S extends Statement> S watched(Class<S> type, S statement, @Nullable String sql) {
+    <S extends Statement> S intercept(Class<S> type, S statement, @Nullable String sql) {
         if (transaction.branch() instanceof HeldWork work) {
-            work.made(statement);
+            work.trackStatement(statement);
         }
-        return WatchedStatement.of(type, this, statement, sql);
+        return InterceptingStatement.wrap(type, this, statement, sql);
     }
 
     @Override
-    Connection forStatements() throws SQLException {
+    Connection statementConnection() throws SQLException {
         transaction.beforeCreateStatement();
         return delegate();
     }

@@ -12,30 +12,30 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 public final class EnlistingDataSource extends DelegatingDataSource {
 
     private final BranchEnlistment enlistment;
-    private final LazyConnectionDataSourceProxy later = new LazyConnectionDataSourceProxy();
+    private final LazyConnectionDataSourceProxy lazyDataSource = new LazyConnectionDataSourceProxy();
 
     /** Wraps the application's DataSource. */
     public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
         super(target);
         this.enlistment = enlistment;
-        later.setTargetDataSource(target);
+        lazyDataSource.setTargetDataSource(target);
         // Otherwise the proxy would fetch a connection to detect these defaults, and none may be available then.
-        later.setDefaultAutoCommit(true);
-        later.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        lazyDataSource.setDefaultAutoCommit(true);
+        lazyDataSource.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
         // global transaction.
-        ContextSnapshot.worksOnThisThread();
-        return enlisting(super.getConnection(), later::getConnection);
+        ContextSnapshot.markCurrentTaskParticipating();
+        return wrap(super.getConnection(), lazyDataSource::getConnection);
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        ContextSnapshot.worksOnThisThread();
-        return enlisting(super.getConnection(username, password), () -> later.getConnection(username, password));
+        ContextSnapshot.markCurrentTaskParticipating();
+        return wrap(super.getConnection(username, password), () -> lazyDataSource.getConnection(username, password));
     }
 
     /**
@@ -43,7 +43,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
      *
      * @throws SQLException if no connection can be acquired
      */
-    public static boolean handsOutEnlisting(DataSource dataSource) throws SQLException {
+    public static boolean providesEnlistingConnections(DataSource dataSource) throws SQLException {
         try (Connection connection = dataSource.getConnection()) {
             return connection.isWrapperFor(EnlistingConnection.class);
         }
@@ -55,16 +55,16 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     }
 
     /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
-    private Connection enlisting(Connection connection, ConnectionSupplier replacements) throws SQLException {
-        boolean enlists = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
+    private Connection wrap(Connection connection, ConnectionSupplier replacements) throws SQLException {
+        boolean alreadyWrapped = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
                 && connection.isWrapperFor(EnlistingConnection.class);
-        if (enlists) {
+        if (alreadyWrapped) {
             return connection;
         }
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
-            enlisting.belongsToIndependentCode();
+            enlisting.markAcquiredByIndependentCode();
         }
         return enlisting;
     }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 final class HeldConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldConnection.class);
-    private static final Duration CANCEL_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
     private final BranchTransaction transaction;
     private final Connection connection;
     private final SessionState session;
-    private final ReentrantLock line = new ReentrantLock();
-    private volatile boolean sessionTouched;
-    private boolean givenBack;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile boolean sessionModified;
+    private boolean released;
 
     /** {@code session} is the state that the application had set on the connection when it gave it up. */
     HeldConnection(BranchTransaction transaction, Connection connection, SessionState session) {
@@ -43,41 +43,41 @@ final class HeldConnection {
     }
 
     /** Whether work that expects this session state may use the connection. */
-    boolean suits(SessionState expected) {
-        return !expected.touched() && Objects.equals(expected.schema(), session.schema());
+    boolean matchesSession(SessionState expected) {
+        return !expected.modified() && Objects.equals(expected.schema(), session.schema());
     }
 
     /** Records a session change that outlives the transaction. */
-    void sessionIsTouched() {
-        sessionTouched = true;
+    void markSessionModified() {
+        sessionModified = true;
     }
 
-    /** Waits for exclusive use of the connection. The same thread must call {@link #leave()}. */
-    void take() {
-        line.lock();
+    /** Waits for exclusive use of the connection. The same thread must call {@link #unlock()}. */
+    void lock() {
+        lock.lock();
     }
 
-    void leave() {
-        line.unlock();
+    void unlock() {
+        lock.unlock();
     }
 
     /** Whether the current thread has exclusive use of the connection. */
-    boolean isTaken() {
-        return line.isHeldByCurrentThread();
+    boolean isLockedByCurrentThread() {
+        return lock.isHeldByCurrentThread();
     }
 
     /** Cancels any statement that another thread is running, rolls back, and releases the connection. */
     void rollBack() {
-        transaction.isOver();
-        boolean free = false;
+        transaction.onEnd();
+        boolean locked = false;
         try {
-            if (!line.isHeldByCurrentThread() && line.isLocked()) {
-                transaction.work().conversation().cancel(connection);
+            if (!lock.isHeldByCurrentThread() && lock.isLocked()) {
+                transaction.openBranch().conversation().cancel(connection);
             }
-            free = line.tryLock(CANCEL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            if (free) {
-                transaction.work().rollBack(connection);
-                giveBack();
+            locked = lock.tryLock(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            if (locked) {
+                transaction.openBranch().rollBack(connection);
+                release();
             } else {
                 abort();
             }
@@ -92,20 +92,20 @@ final class HeldConnection {
             Thread.currentThread().interrupt();
             abort();
         } finally {
-            if (free) {
-                line.unlock();
+            if (locked) {
+                lock.unlock();
             }
         }
     }
 
     /** Returns the connection to its pool, or aborts it if it has session state that the pool does not know of. */
-    void giveBack() {
-        if (givenBack) {
+    void release() {
+        if (released) {
             return;
         }
-        givenBack = true;
+        released = true;
         try {
-            if (sessionTouched || session.isSet()) {
+            if (sessionModified || session.isSet()) {
                 abort();
             } else {
                 connection.setAutoCommit(true);
@@ -123,8 +123,8 @@ final class HeldConnection {
 
     /** Aborts the connection, which rolls back the transaction unless it was prepared. */
     private void abort() {
-        givenBack = true;
-        Connections.discard(connection);
+        released = true;
+        ConnectionCleanup.discard(connection);
         try {
             connection.close();
         } catch (SQLException e) {

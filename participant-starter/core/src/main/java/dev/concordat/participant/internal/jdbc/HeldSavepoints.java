@@ -9,53 +9,53 @@ import org.jspecify.annotations.Nullable;
 final class HeldSavepoints {
 
     private final BranchTransaction transaction;
-    private final HeldConnection line;
+    private final HeldConnection heldConnection;
     private volatile boolean begun;
     private int count;
 
     /** The savepoint at which the current read-only work began. */
-    private @Nullable String readingSince;
+    private @Nullable String readOnlySavepoint;
 
-    HeldSavepoints(BranchTransaction transaction, HeldConnection line) {
+    HeldSavepoints(BranchTransaction transaction, HeldConnection heldConnection) {
         this.transaction = transaction;
-        this.line = line;
+        this.heldConnection = heldConnection;
     }
 
     /** Whether the first unit of work has begun. Any thread may call this. */
-    boolean isBegun() {
+    boolean hasBegun() {
         return begun;
     }
 
     /** Begins a unit of work and returns its savepoint. The first begins the transaction instead, and has none. */
     @Nullable
-    String begin(String instanceMark, boolean onlyReads) throws SQLException {
-        ConversationSql sql = transaction.work().conversation();
+    String begin(String instanceMark, boolean readOnly) throws SQLException {
+        ConversationSql sql = transaction.openBranch().conversation();
         if (!begun) {
-            transaction.work().begin(line.connection());
-            line.execute(sql.mark(transaction.key().transaction(), instanceMark));
+            transaction.openBranch().begin(heldConnection.connection());
+            heldConnection.execute(sql.mark(transaction.key().transaction(), instanceMark));
             begun = true;
             return null;
         }
         String savepoint = "concordat_" + ++count;
-        line.execute(sql.savepoint(savepoint, readingSince, onlyReads));
-        readingSince = onlyReads ? savepoint : null;
+        heldConnection.execute(sql.savepoint(savepoint, readOnlySavepoint, readOnly));
+        readOnlySavepoint = readOnly ? savepoint : null;
         return savepoint;
     }
 
     /** Completes a unit of work. */
-    void keep() throws SQLException {
-        if (readingSince != null) {
-            Optional<String> sql = transaction.work().conversation().endReadOnly(readingSince);
+    void complete() throws SQLException {
+        if (readOnlySavepoint != null) {
+            Optional<String> sql = transaction.openBranch().conversation().endReadOnly(readOnlySavepoint);
             if (sql.isPresent()) {
-                line.execute(sql.get());
+                heldConnection.execute(sql.get());
             }
-            readingSince = null;
+            readOnlySavepoint = null;
         }
     }
 
     /** The savepoint is kept: a failed call rolls back to where its first unit of work began. */
-    void undoTo(String savepoint) throws SQLException {
-        line.execute("rollback to savepoint " + savepoint);
-        readingSince = null;
+    void rollBackTo(String savepoint) throws SQLException {
+        heldConnection.execute("rollback to savepoint " + savepoint);
+        readOnlySavepoint = null;
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.branch.Conversation.Asked;
+import dev.concordat.participant.internal.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.TransactionId;
@@ -21,35 +21,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A database transaction that stays open, with its connection, between the calls of a global transaction. Calls take
- * turns by {@link HeldTurns}. Each unit of work except the first begins with a savepoint. Thread-safe.
+ * turns by {@link ConversationLock}. Each unit of work except the first begins with a savepoint. Thread-safe.
  */
 final class HeldTransaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransaction.class);
 
-    private final HeldTransactions all;
+    private final HeldTransactions manager;
     private final BranchTransaction transaction;
-    private final HeldConnection line;
-    private final long since = System.nanoTime();
+    private final HeldConnection heldConnection;
+    private final long startNanos = System.nanoTime();
     private final long deadline;
 
-    private final HeldTurns turns;
+    private final ConversationLock conversationLock;
     private final HeldSavepoints savepoints;
 
     /** The units of work whose callbacks wait for the outcome. Guarded by itself. */
     private final List<BranchKey> deferred = new ArrayList<>();
 
     /** Serializes requests for the vote. */
-    private final ReentrantLock voting = new ReentrantLock();
+    private final ReentrantLock voteLock = new ReentrantLock();
 
     private volatile @Nullable Future<?> timer;
 
-    HeldTransaction(HeldTransactions all, BranchTransaction transaction, HeldConnection line, Duration timeLeft) {
-        this.all = all;
+    HeldTransaction(HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
+        this.manager = manager;
         this.transaction = transaction;
-        this.line = line;
-        this.turns = new HeldTurns(transaction);
-        this.savepoints = new HeldSavepoints(transaction, line);
+        this.heldConnection = heldConnection;
+        this.conversationLock = new ConversationLock(transaction);
+        this.savepoints = new HeldSavepoints(transaction, heldConnection);
         this.deadline = System.nanoTime() + timeLeft.toNanos();
     }
 
@@ -62,192 +62,192 @@ final class HeldTransaction {
     }
 
     Connection connection() {
-        return line.connection();
+        return heldConnection.connection();
     }
 
     String instance() {
-        return all.instance();
+        return manager.instance();
     }
 
     /** Rejects work that expects a session state other than that of the held connection. */
     void checkSession(SessionState expected) {
-        if (!line.suits(expected)) {
-            throw turns.refused("the session settings of this work (schema " + expected.schema() + ", "
-                    + (expected.touched() ? "SET by SQL, " : "") + "first call: "
-                    + line.session().schema()
+        if (!heldConnection.matchesSession(expected)) {
+            throw conversationLock.refusal("the session settings of this work (schema " + expected.schema() + ", "
+                    + (expected.modified() ? "SET by SQL, " : "") + "first call: "
+                    + heldConnection.session().schema()
                     + ") differ from those of the call that began it. Use SET LOCAL in"
                     + " each local transaction, or use prepare = ON_RETURN");
         }
     }
 
-    void sessionIsTouched() {
-        line.sessionIsTouched();
+    void markSessionModified() {
+        heldConnection.markSessionModified();
     }
 
     Duration age() {
-        return Duration.ofNanos(System.nanoTime() - since);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     Duration timeLeft() {
         return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
-    boolean isOver() {
-        return turns.isOver();
+    boolean hasEnded() {
+        return conversationLock.hasEnded();
     }
 
-    boolean isForgotten() {
-        return turns.isForgotten();
+    boolean isRestartable() {
+        return conversationLock.isRestartable();
     }
 
     /** Sets the scheduled task that ends the transaction at its timeout. */
-    void timedBy(Future<?> ending) {
-        timer = ending;
+    void setTimer(Future<?> timeoutTask) {
+        timer = timeoutTask;
     }
 
     void cancelTimer() {
-        Future<?> ending = timer;
-        if (ending != null) {
-            ending.cancel(false);
+        Future<?> timeoutTask = timer;
+        if (timeoutTask != null) {
+            timeoutTask.cancel(false);
         }
     }
 
     void checkOpen() {
-        turns.checkOpen();
+        conversationLock.checkOpen();
     }
 
-    BranchRefusedException refused() {
-        return turns.refused();
+    BranchRefusedException refusal() {
+        return conversationLock.refusal();
     }
 
-    /** Waits for the work's turn and begins it. The turn lasts until {@link #keep} or {@link #undo}. */
+    /** Waits for the work's turn and begins it. The turn lasts until {@link #commitWork} or {@link #rollBackWork}. */
     void begin(HeldWork work) throws SQLException {
-        HeldStay stay = turns.take(
+        CallEnlistment enlistment = conversationLock.acquire(
                 work,
-                worker -> new HeldStay(this, work.scope(), worker, deferred().size()));
+                call -> new CallEnlistment(this, work.scope(), call, deferred().size()));
         String savepoint;
         try {
-            takeLine(work);
+            lockConnection(work);
             try {
-                savepoint = savepoints.begin(HeldTransactions.marked(instance()), work.onlyReads());
+                savepoint = savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
             } finally {
-                leaveLine();
+                unlockConnection();
             }
         } catch (SQLException | RuntimeException e) {
-            end("it could not be started: " + e.getMessage());
+            abort("it could not be started: " + e.getMessage());
             throw e;
         }
-        stay.begun(savepoint);
-        work.begun(savepoint, keptInside());
+        enlistment.recordStart(savepoint);
+        work.recordStart(savepoint, nestedCommitCount());
     }
 
     /**
      * Waits until no nested call is active in this work, and then for exclusive use of the connection. A nested call
      * also blocks between two of its local transactions, because it may still be undone together with all later work.
      */
-    void takeLine(HeldWork work) {
+    void lockConnection(HeldWork work) {
         while (true) {
-            turns.awaitTurn(work);
-            line.take();
-            if (turns.isOver()) {
-                line.leave();
-                throw refused();
+            conversationLock.awaitTurn(work);
+            heldConnection.lock();
+            if (conversationLock.hasEnded()) {
+                heldConnection.unlock();
+                throw refusal();
             }
             // A nested call that entered before the connection was free sets its savepoint next, and this statement
             // would come after that savepoint.
-            if (turns.hasTurn(work)) {
+            if (conversationLock.hasTurn(work)) {
                 return;
             }
-            line.leave();
+            heldConnection.unlock();
         }
     }
 
-    boolean hasLine() {
-        return line.isTaken();
+    boolean holdsConnectionLock() {
+        return heldConnection.isLockedByCurrentThread();
     }
 
-    void leaveLine() {
-        line.leave();
+    void unlockConnection() {
+        heldConnection.unlock();
     }
 
     /** Returns the number of nested calls and nested units of work that have succeeded. */
-    int keptInside() {
-        return turns.keptInside();
+    int nestedCommitCount() {
+        return conversationLock.nestedCommitCount();
     }
 
     /** Completes the work successfully and keeps its changes in the held transaction. */
-    void keep(HeldWork work) throws SQLException {
-        takeLine(work);
+    void commitWork(HeldWork work) throws SQLException {
+        lockConnection(work);
         try {
-            if (transaction.work().isGone()) {
+            if (transaction.openBranch().hasEnded()) {
                 work.setRollbackOnly();
-                end("it was ended by SQL");
-                throw refused();
+                abort("it was ended by SQL");
+                throw refusal();
             }
-            Optional<SQLException> failure = transaction.work().failure();
+            Optional<SQLException> failure = transaction.openBranch().failure();
             if (failure.isPresent()) {
-                undoTo(work.savepoint());
+                rollBackTo(work.savepoint());
                 throw failure.get();
             }
-            savepoints.keep();
+            savepoints.complete();
         } finally {
-            leaveLine();
-            turns.ended(work);
+            unlockConnection();
+            conversationLock.release(work);
         }
-        turns.countInside();
+        conversationLock.countNestedCommit();
     }
 
     /** Rolls back the work and keeps all earlier changes. */
-    void undo(HeldWork work) throws SQLException {
-        takeLine(work);
+    void rollBackWork(HeldWork work) throws SQLException {
+        lockConnection(work);
         try {
-            undoTo(work.savepoint());
+            rollBackTo(work.savepoint());
         } finally {
-            leaveLine();
-            turns.ended(work);
+            unlockConnection();
+            conversationLock.release(work);
         }
     }
 
     /** Rolls back to the savepoint. If the work cannot be undone separately, rolls back the whole transaction. */
-    private void undoTo(@Nullable String savepoint) throws SQLException {
+    private void rollBackTo(@Nullable String savepoint) throws SQLException {
         if (savepoint == null) {
-            end("the work that began it was rolled back", keptInside() == 0);
+            abort("the work that began it was rolled back", nestedCommitCount() == 0);
             return;
         }
         try {
-            savepoints.undoTo(savepoint);
+            savepoints.rollBackTo(savepoint);
         } catch (SQLException e) {
-            end("work in it could not be undone: " + e.getMessage());
+            abort("work in it could not be undone: " + e.getMessage());
             throw e;
         }
     }
 
     /** Defers the work's after-commit callbacks until the global outcome is known. */
-    void defer(HeldWork work) {
-        BranchKey name = key().withBranch(work.name());
-        all.callbacks().defer(name);
+    void deferCallbacks(HeldWork work) {
+        BranchKey workKey = key().withBranch(work.id());
+        manager.callbacks().defer(workKey);
         synchronized (deferred) {
-            deferred.add(name);
+            deferred.add(workKey);
         }
     }
 
-    void leave(HeldStay stay, HeldEnlistment.End how) {
-        boolean keeps = how == HeldEnlistment.End.KEPT;
-        if (how == HeldEnlistment.End.ABORTED) {
-            end("the global transaction is rollback-only");
-        } else if (turns.isAtWork(stay)) {
-            end("a call returned while its local transaction was still open");
-        } else if (!keeps && !turns.isOver()) {
-            undoStay(stay);
+    void leave(CallEnlistment enlistment, HeldEnlistment.Outcome outcome) {
+        boolean keepWork = outcome == HeldEnlistment.Outcome.KEPT;
+        if (outcome == HeldEnlistment.Outcome.ABORTED) {
+            abort("the global transaction is rollback-only");
+        } else if (conversationLock.hasActiveWork(enlistment)) {
+            abort("a call returned while its local transaction was still open");
+        } else if (!keepWork && !conversationLock.hasEnded()) {
+            rollBackCall(enlistment);
         }
-        turns.leave(stay, keeps);
+        conversationLock.leave(enlistment, keepWork);
     }
 
-    private void undoStay(HeldStay stay) {
-        line.take();
+    private void rollBackCall(CallEnlistment enlistment) {
+        heldConnection.lock();
         try {
-            if (!turns.isOver() && stay.hasBegun()) {
-                undoTo(stay.savepoint());
+            if (!conversationLock.hasEnded() && enlistment.hasBegun()) {
+                rollBackTo(enlistment.savepoint());
             }
         } catch (SQLException e) {
             LOG.debug(
@@ -256,67 +256,67 @@ final class HeldTransaction {
                     key().branch(),
                     e);
         } finally {
-            line.leave();
+            heldConnection.unlock();
         }
         List<BranchKey> undone;
         synchronized (deferred) {
-            List<BranchKey> tail = deferred.subList(Math.min(stay.deferredBefore(), deferred.size()), deferred.size());
+            List<BranchKey> tail = deferred.subList(Math.min(enlistment.initialDeferredCount(), deferred.size()), deferred.size());
             undone = List.copyOf(tail);
             tail.clear();
         }
-        undone.forEach(name -> all.callbacks().fire(name, false));
+        undone.forEach(workKey -> manager.callbacks().fire(workKey, false));
     }
 
     /** Returns the vote, which is the same for every request. */
     OrderResult vote() {
-        voting.lock();
+        voteLock.lock();
         try {
-            Asked asked = turns.ask();
-            if (asked instanceof Asked.Voted before) {
-                return new OrderResult(before.vote(), null);
+            VoteAction action = conversationLock.requestVote();
+            if (action instanceof VoteAction.Voted previous) {
+                return new OrderResult(previous.vote(), null);
             }
-            OrderResult answer = carryOut(asked);
-            Vote vote = (Vote) answer.result();
-            turns.voted(vote);
-            all.isOver(this, vote, deferred(), "it has voted already");
-            return answer;
+            OrderResult result = execute(action);
+            Vote vote = (Vote) result.result();
+            conversationLock.recordVote(vote);
+            manager.onEnd(this, vote, deferred(), "it has voted already");
+            return result;
         } finally {
-            voting.unlock();
+            voteLock.unlock();
         }
     }
 
-    private OrderResult carryOut(Asked asked) {
-        if (asked instanceof Asked.RollBack refusal) {
-            line.rollBack();
+    private OrderResult execute(VoteAction action) {
+        if (action instanceof VoteAction.RollBack refusal) {
+            heldConnection.rollBack();
             return new OrderResult(Vote.REFUSED, refusal.reason());
         }
-        if (asked instanceof Asked.Prepare) {
+        if (action instanceof VoteAction.Prepare) {
             return prepare();
         }
-        throw new IllegalStateException("nothing to be carried out: " + asked);
+        throw new IllegalStateException("nothing to be carried out: " + action);
     }
 
     private OrderResult prepare() {
-        line.take();
+        heldConnection.lock();
         try {
-            BranchEnding.Ended ended = transaction.end(line.connection(), timeLeft());
-            line.giveBack();
+            BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
+            heldConnection.release();
             return new OrderResult(
-                    ended.vote(), ended.vote() == Vote.REFUSED ? "it could not be prepared: " + ended.problem() : null);
+                    result.vote(), result.vote() == Vote.REFUSED ? "it could not be prepared: " + result.failure() : null);
         } finally {
-            line.leave();
+            heldConnection.unlock();
         }
     }
 
     /** Rolls back the transaction unless its vote has been requested. Any active work in it fails. */
-    void end(String reason) {
-        end(reason, !savepoints.isBegun());
+    void abort(String reason) {
+        abort(reason, !savepoints.hasBegun());
     }
 
-    private void end(String reason, boolean nothingIsLost) {
-        if (turns.end(reason, nothingIsLost)) {
-            line.rollBack();
-            all.isOver(this, null, deferred(), turns.isForgotten() ? null : reason);
+    private void abort(String reason, boolean restartable) {
+        if (conversationLock.end(reason, restartable)) {
+            heldConnection.rollBack();
+            manager.onEnd(this, null, deferred(), conversationLock.isRestartable() ? null : reason);
         }
     }
 

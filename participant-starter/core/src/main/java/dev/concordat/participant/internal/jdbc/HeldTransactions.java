@@ -33,37 +33,37 @@ import org.slf4j.LoggerFactory;
 public final class HeldTransactions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransactions.class);
-    private static final int MAX_REMEMBERED = 10_000;
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration RETENTION = Duration.ofHours(1);
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
     private static final Duration NEVER = Duration.ofDays(10_000);
 
     private final String instance;
-    private final int most;
+    private final int maxHeld;
     private final DeferredCallbacks callbacks;
-    private final ScheduledThreadPoolExecutor clock;
+    private final ScheduledThreadPoolExecutor scheduler;
     private final Map<TransactionId, HeldTransaction> open = new LinkedHashMap<>();
-    private final ExpiringCache<BranchKey, Past> past = new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
-    private final ExpiringCache<TransactionId, String> ended =
-            new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
+    private final ExpiringCache<BranchKey, CastVote> votes = new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<TransactionId, String> endReasons =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private boolean draining;
 
     /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
-    private record Past(Vote vote, List<BranchKey> deferred) {}
+    private record CastVote(Vote vote, List<BranchKey> deferred) {}
 
-    /** Creates the manager for one participant instance, which holds at most {@code most} transactions concurrently. */
-    public HeldTransactions(String instance, int most, DeferredCallbacks callbacks) {
+    /** Creates the manager for one participant instance, which holds at most {@code maxHeld} transactions concurrently. */
+    public HeldTransactions(String instance, int maxHeld, DeferredCallbacks callbacks) {
         this.instance = instance;
-        this.most = most;
+        this.maxHeld = maxHeld;
         this.callbacks = callbacks;
-        this.clock = new ScheduledThreadPoolExecutor(1, task -> {
+        this.scheduler = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "concordat-held-transactions");
             thread.setDaemon(true);
             return thread;
         });
-        clock.setRemoveOnCancelPolicy(true);
-        clock.setKeepAliveTime(1, TimeUnit.SECONDS);
-        clock.allowCoreThreadTimeOut(true);
+        scheduler.setRemoveOnCancelPolicy(true);
+        scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
     }
 
     String instance() {
@@ -75,14 +75,14 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Shortens the instance id to fit a mark. Keeps the end, where process incarnations differ. */
-    public static String marked(String instance) {
+    public static String sessionMark(String instance) {
         return instance.substring(Math.max(0, instance.length() - ConversationSql.MARK_LENGTH))
                 .replaceAll("[^A-Za-z0-9._-]", "?");
     }
 
     /** Whether the mark of a held session identifies this instance. */
-    public static boolean isMark(String mark, String instance) {
-        return mark.equals(marked(instance));
+    public static boolean isSessionMarkOf(String mark, String instance) {
+        return mark.equals(sessionMark(instance));
     }
 
     /** Whether this instance holds a branch of this transaction open. */
@@ -93,36 +93,36 @@ public final class HeldTransactions implements AutoCloseable {
     /**
      * Begins the work of a local transaction in this scope, and returns when it is that work's turn.
      *
-     * @param branch creates a new branch on a connection
+     * @param factory creates a new branch on a connection
      */
-    HeldWork begin(BranchScope scope, @Nullable String tag, OwnConnection own, Founding branch) throws SQLException {
+    HeldWork begin(BranchScope scope, @Nullable String tag, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
         while (true) {
-            HeldTransaction there;
+            HeldTransaction held;
             boolean isNew = false;
             synchronized (this) {
-                there = present(scope);
-                if (there == null) {
-                    there = found(scope, own, branch);
+                held = findOpen(scope);
+                if (held == null) {
+                    held = create(scope, applicationConnection, factory);
                     isNew = true;
                 }
             }
             if (isNew) {
-                return beginFirst(scope, there, own);
+                return beginFirst(scope, held, applicationConnection);
             }
-            there.checkSession(own.session());
-            boolean onlyReads = own.isDeclaredReadOnly();
-            own.giveBack();
-            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.branches(), tag), there, onlyReads);
+            held.checkSession(applicationConnection.session());
+            boolean readOnly = applicationConnection.isDeclaredReadOnly();
+            applicationConnection.returnToPool();
+            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.branches(), tag), held, readOnly);
             try {
-                there.begin(work);
+                held.begin(work);
                 return work;
             } catch (SQLException | RuntimeException e) {
-                if (!there.isForgotten()) {
-                    scope.branches().voted(work.name(), Vote.REFUSED);
+                if (!held.isRestartable()) {
+                    scope.branches().recordVote(work.id(), Vote.REFUSED);
                     throw e;
                 }
                 // The call that began the held transaction rolled it back while this work waited, so no work is lost.
-                scope.branches().rolledBack(work.name(), NOT_BEGUN);
+                scope.branches().recordRollback(work.id(), NOT_BEGUN);
             }
         }
     }
@@ -131,35 +131,35 @@ public final class HeldTransactions implements AutoCloseable {
      * Returns the open held transaction, if any. If it has ended without losing work, waits until its connection is
      * released.
      */
-    private @Nullable HeldTransaction present(BranchScope scope) {
-        HeldTransaction there = open.get(scope.transaction());
-        while (there != null && there.isForgotten()) {
-            long left = scope.timeLeft().toMillis();
+    private @Nullable HeldTransaction findOpen(BranchScope scope) {
+        HeldTransaction held = open.get(scope.transaction());
+        while (held != null && held.isRestartable()) {
+            long remaining = scope.timeLeft().toMillis();
             try {
-                if (left > 0) {
-                    wait(left);
+                if (remaining > 0) {
+                    wait(remaining);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                left = 0;
+                remaining = 0;
             }
-            if (left <= 0) {
+            if (remaining <= 0) {
                 throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
             }
-            there = open.get(scope.transaction());
+            held = open.get(scope.transaction());
         }
-        return there;
+        return held;
     }
 
     /** Begins the first unit of work. The application gives up the connection here, even if this fails. */
-    private static HeldWork beginFirst(BranchScope scope, HeldTransaction held, OwnConnection own) throws SQLException {
+    private static HeldWork beginFirst(BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection) throws SQLException {
         HeldWork work = new HeldWork(scope, held.key().branch(), held, false);
         try {
-            own.giveAway();
+            applicationConnection.transferOwnership();
             held.begin(work);
         } catch (SQLException | RuntimeException e) {
-            held.end("it could not be started: " + e.getMessage());
-            scope.branches().voted(work.name(), Vote.REFUSED);
+            held.abort("it could not be started: " + e.getMessage());
+            scope.branches().recordVote(work.id(), Vote.REFUSED);
             throw e;
         }
         return work;
@@ -167,13 +167,13 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Begins a branch. */
     @FunctionalInterface
-    interface Founding {
-        BranchTransaction on(Connection connection) throws SQLException;
+    interface BranchFactory {
+        BranchTransaction create(Connection connection) throws SQLException;
     }
 
-    private HeldTransaction found(BranchScope scope, OwnConnection own, Founding branch) throws SQLException {
+    private HeldTransaction create(BranchScope scope, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
         TransactionId transaction = scope.transaction();
-        Optional<String> reason = ended.get(transaction);
+        Optional<String> reason = endReasons.get(transaction);
         if (reason.isPresent()) {
             throw new BranchRefusedException(
                     transaction, "its held transaction on this instance has ended: " + reason.get(), null);
@@ -181,51 +181,51 @@ public final class HeldTransactions implements AutoCloseable {
         if (draining) {
             throw BranchRefusedException.overloaded(transaction, "this instance is shutting down", null);
         }
-        if (open.size() >= most) {
+        if (open.size() >= maxHeld) {
             throw BranchRefusedException.overloaded(
                     transaction,
-                    "this instance holds " + most + " transactions open already; raise concordat.participant.max-held"
+                    "this instance holds " + maxHeld + " transactions open already; raise concordat.participant.max-held"
                             + " together with the connection pool size, or use prepare = ON_RETURN",
                     null);
         }
-        Connection connection = own.present();
-        BranchTransaction begun = branch.on(connection);
+        Connection connection = applicationConnection.current();
+        BranchTransaction branchTransaction = factory.create(connection);
         HeldTransaction held = new HeldTransaction(
-                this, begun, new HeldConnection(begun, connection, own.session()), scope.timeLeft());
+                this, branchTransaction, new HeldConnection(branchTransaction, connection, applicationConnection.session()), scope.timeLeft());
         open.put(transaction, held);
-        held.timedBy(
-                clock.schedule(() -> held.end("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
+        held.setTimer(
+                scheduler.schedule(() -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
         return held;
     }
 
     /**
-     * Unregisters an ended transaction. {@code refusing} is the reason for refusing later calls; null if no work was
+     * Unregisters an ended transaction. {@code refusalReason} is the reason for refusing later calls; null if no work was
      * lost and they may begin a new one.
      */
-    void isOver(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, @Nullable String refusing) {
+    void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, @Nullable String refusalReason) {
         held.cancelTimer();
         // Record the result first: a thread that no longer finds the transaction must find its result.
-        if (refusing != null) {
-            ended.put(held.key().transaction(), refusing);
+        if (refusalReason != null) {
+            endReasons.put(held.key().transaction(), refusalReason);
         }
         if (vote != null && vote != Vote.REFUSED) {
-            past.put(held.key(), new Past(vote, deferred));
+            votes.put(held.key(), new CastVote(vote, deferred));
         }
         synchronized (this) {
             open.remove(held.key().transaction(), held);
             notifyAll();
         }
         if (vote == null || vote == Vote.REFUSED) {
-            deferred.forEach(name -> callbacks.fire(name, false));
+            deferred.forEach(workKey -> callbacks.fire(workKey, false));
         } else if (vote == Vote.READ_ONLY) {
-            deferred.forEach(name -> callbacks.fire(name, true));
+            deferred.forEach(workKey -> callbacks.fire(workKey, true));
         }
         LOG.debug(
                 "A transaction is no longer held open, transaction={}, branch={}, vote={}, reason={}",
                 held.key().transaction(),
                 held.key().branch(),
                 vote,
-                refusing);
+                refusalReason);
     }
 
     private synchronized Optional<HeldTransaction> find(BranchKey key) {
@@ -234,8 +234,8 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Whether this branch is or was held here. */
-    boolean knows(BranchKey key) {
-        return find(key).isPresent() || past.get(key).isPresent();
+    boolean contains(BranchKey key) {
+        return find(key).isPresent() || votes.get(key).isPresent();
     }
 
     /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
@@ -243,28 +243,28 @@ public final class HeldTransactions implements AutoCloseable {
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
                 ? Optional.of(held.get().vote())
-                : past.get(key).map(known -> new OrderResult(known.vote(), null));
+                : votes.get(key).map(castVote -> new OrderResult(castVote.vote(), null));
     }
 
     /** Rolls back the branch if it is still held open, which is the only option after the decision. */
-    void decided(BranchKey key, String reason) {
-        find(key).ifPresent(held -> held.end(reason));
+    void abortIfHeld(BranchKey key, String reason) {
+        find(key).ifPresent(held -> held.abort(reason));
     }
 
     /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */
-    void fire(BranchKey key, boolean committed) {
-        past.get(key).ifPresent(known -> known.deferred().forEach(name -> callbacks.fire(name, committed)));
+    void fireCallbacks(BranchKey key, boolean committed) {
+        votes.get(key).ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
     }
 
     /** Whether callbacks of its calls wait for its outcome. */
-    boolean isWaitedFor(BranchKey key) {
-        return past.get(key)
-                .filter(known -> known.deferred().stream().anyMatch(callbacks::waitFor))
+    boolean hasPendingCallbacks(BranchKey key) {
+        return votes.get(key)
+                .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
                 .isPresent();
     }
 
     /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
-    List<PreparedBranch> waiting() {
+    List<PreparedBranch> awaitingVote() {
         return all().stream()
                 .map(held -> new PreparedBranch(held.key(), held.age(), NEVER))
                 .toList();
@@ -274,29 +274,29 @@ public final class HeldTransactions implements AutoCloseable {
         return new ArrayList<>(open.values());
     }
 
-    /** Rejects new transactions, waits up to {@code longest} for the open ones, and rolls back those that remain. */
-    public void drain(Duration longest) {
-        long end = System.nanoTime() + longest.toNanos();
+    /** Rejects new transactions, waits up to {@code timeout} for the open ones, and rolls back those that remain. */
+    public void drain(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         synchronized (this) {
             draining = true;
             try {
-                long left = longest.toMillis();
-                while (!open.isEmpty() && left > 0) {
-                    wait(left);
-                    left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+                long remaining = timeout.toMillis();
+                while (!open.isEmpty() && remaining > 0) {
+                    wait(remaining);
+                    remaining = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
-        List<HeldTransaction> rest = all();
-        if (!rest.isEmpty()) {
+        List<HeldTransaction> unfinished = all();
+        if (!unfinished.isEmpty()) {
             LOG.warn(
                     "Rolling back held transactions because this instance is shutting down, count={}, branches={}",
-                    rest.size(),
-                    rest);
+                    unfinished.size(),
+                    unfinished);
         }
-        rest.forEach(held -> held.end("the instance that held it has stopped"));
+        unfinished.forEach(held -> held.abort("the instance that held it has stopped"));
     }
 
     /** Accepts new transactions again, after a stop that was not followed by a shutdown. */
@@ -306,7 +306,7 @@ public final class HeldTransactions implements AutoCloseable {
 
     @Override
     public void close() {
-        all().forEach(held -> held.end("the instance that held it has stopped"));
-        clock.shutdownNow();
+        all().forEach(held -> held.abort("the instance that held it has stopped"));
+        scheduler.shutdownNow();
     }
 }

@@ -4,7 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalTransactions;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -24,38 +24,38 @@ final class HeldWork extends LocalBranch {
     private static final Logger LOG = LoggerFactory.getLogger(HeldWork.class);
 
     private final HeldTransaction held;
-    private final boolean onlyReads;
+    private final boolean readOnly;
     private final Thread thread = Thread.currentThread();
-    private final Optional<LocalTransactions.Begun> local = LocalTransactions.innermost();
-    private final List<Statement> made = new ArrayList<>();
+    private final Optional<LocalTransactions.LocalTransaction> local = LocalTransactions.innermost();
+    private final List<Statement> statements = new ArrayList<>();
     private @Nullable String savepoint;
-    private int keptInsideBefore;
-    private boolean seemsToRead = true;
+    private int initialNestedCommits;
+    private boolean appearsReadOnly = true;
 
-    /** {@code onlyReads} is true if the application has declared this local transaction read-only. */
-    HeldWork(BranchScope scope, BranchId name, HeldTransaction held, boolean onlyReads) {
-        super(scope, name, held.transaction());
+    /** {@code readOnly} is true if the application has declared this local transaction read-only. */
+    HeldWork(BranchScope scope, BranchId id, HeldTransaction held, boolean readOnly) {
+        super(scope, id, held.transaction());
         this.held = held;
-        this.onlyReads = onlyReads;
+        this.readOnly = readOnly;
     }
 
-    boolean onlyReads() {
-        return onlyReads;
+    boolean isReadOnly() {
+        return readOnly;
     }
 
-    boolean isOfThisThread() {
+    boolean isOnCurrentThread() {
         return thread.equals(Thread.currentThread());
     }
 
     /** Whether the current thread is nested in this work: it is the work's thread, or received its context from it. */
-    boolean contains() {
-        return isOfThisThread() || local.filter(ContextSnapshot::comesFrom).isPresent();
+    boolean enclosesCurrentThread() {
+        return isOnCurrentThread() || local.filter(ContextSnapshot::isSubmittedFrom).isPresent();
     }
 
-    /** {@code mark} is the savepoint at which the work began; null if it began the whole transaction. */
-    void begun(@Nullable String mark, int keptInside) {
-        savepoint = mark;
-        keptInsideBefore = keptInside;
+    /** {@code startSavepoint} is the savepoint at which the work began; null if it began the whole transaction. */
+    void recordStart(@Nullable String startSavepoint, int nestedCommits) {
+        savepoint = startSavepoint;
+        initialNestedCommits = nestedCommits;
     }
 
     @Nullable
@@ -64,12 +64,12 @@ final class HeldWork extends LocalBranch {
     }
 
     /** Tracks a statement to close when this work ends, because the next work uses the same connection. */
-    void made(Statement statement) {
-        made.add(statement);
+    void trackStatement(Statement statement) {
+        statements.add(statement);
     }
 
     private void closeStatements() {
-        for (Statement statement : made) {
+        for (Statement statement : statements) {
             try {
                 statement.close();
             } catch (SQLException e) {
@@ -81,7 +81,7 @@ final class HeldWork extends LocalBranch {
                         e);
             }
         }
-        made.clear();
+        statements.clear();
     }
 
     @Override
@@ -90,19 +90,19 @@ final class HeldWork extends LocalBranch {
     }
 
     @Override
-    void uses(@Nullable String sql) throws SQLException {
+    void inspectSql(@Nullable String sql) throws SQLException {
         held.checkOpen();
-        super.uses(sql);
+        super.inspectSql(sql);
         if (sql == null) {
             return;
         }
         SqlTraits traits = transaction().driver().rules().traits(sql);
-        seemsToRead &= traits.seemsToRead();
-        if (traits.setsSession()) {
-            held.sessionIsTouched();
+        appearsReadOnly &= traits.likelyReadOnly();
+        if (traits.setsSessionState()) {
+            held.markSessionModified();
         }
-        if (traits.goesBack()) {
-            goesBack();
+        if (traits.rollsBackToSavepoint()) {
+            onRollback();
         }
     }
 
@@ -110,87 +110,87 @@ final class HeldWork extends LocalBranch {
      * Called for a rollback to an earlier point, which also undoes nested work. Marks the global transaction
      * rollback-only if any nested work has succeeded since this work began.
      */
-    void goesBack() {
-        if (held.keptInside() != keptInsideBefore) {
+    void onRollback() {
+        if (held.nestedCommitCount() != initialNestedCommits) {
             scope().branches()
                     .setRollbackOnly(
                             "undone-inner-work",
-                            "the local transaction of branch " + name()
+                            "the local transaction of branch " + id()
                                     + " was rolled back, fully or partly, which also undid the work of"
                                     + " nested calls and other threads in the same database");
         }
     }
 
     /** Runs an operation other than an application statement, with exclusive use of the connection. */
-    void onLine(Step step) throws SQLException {
-        held.takeLine(this);
+    void runExclusively(SqlAction action) throws SQLException {
+        held.lockConnection(this);
         try {
-            step.run();
+            action.run();
         } finally {
-            held.leaveLine();
+            held.unlockConnection();
         }
     }
 
     /** An operation on the held connection. */
     @FunctionalInterface
-    interface Step {
+    interface SqlAction {
         void run() throws SQLException;
     }
 
     @Override
-    void runs(Statement statement) throws SQLException {
-        held.takeLine(this);
-        super.runs(statement);
+    void beforeStatement(Statement statement) throws SQLException {
+        held.lockConnection(this);
+        super.beforeStatement(statement);
     }
 
     @Override
-    void rests() {
-        if (held.hasLine()) {
-            super.rests();
-            held.leaveLine();
+    void afterStatement() {
+        if (held.holdsConnectionLock()) {
+            super.afterStatement();
+            held.unlockConnection();
         }
     }
 
     @Override
-    boolean isGone() {
-        return !held.isOver() && super.isGone();
+    boolean hasEnded() {
+        return !held.hasEnded() && super.hasEnded();
     }
 
     @Override
-    BranchRefusedException endedElsewhere() {
-        if (held.isOver()) {
-            scope().branches().voted(name(), Vote.REFUSED);
-            return held.refused();
+    BranchRefusedException onEndedExternally() {
+        if (held.hasEnded()) {
+            scope().branches().recordVote(id(), Vote.REFUSED);
+            return held.refusal();
         }
-        held.end("it was ended by SQL");
-        return super.endedElsewhere();
+        held.abort("it was ended by SQL");
+        return super.onEndedExternally();
     }
 
     @Override
     void commit() throws SQLException {
         closeStatements();
         try {
-            held.keep(this);
+            held.commitWork(this);
         } catch (SQLException | RuntimeException e) {
-            goesBack();
-            scope().branches().voted(name(), Vote.REFUSED, LocalWorks.current(), "it could not be kept: " + e);
+            onRollback();
+            scope().branches().recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
             throw e;
         }
-        scope().branches().joined(name(), key().branch(), held.instance(), LocalWorks.current());
-        held.defer(this);
+        scope().branches().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
+        held.deferCallbacks(this);
     }
 
     @Override
     void rollBack() throws SQLException {
-        transaction().overlap().ifPresent(scope()::hint);
+        transaction().describeSelfConflict().ifPresent(scope()::setHint);
         closeStatements();
         try {
-            goesBack();
-            if (!held.isOver()) {
-                held.undo(this);
+            onRollback();
+            if (!held.hasEnded()) {
+                held.rollBackWork(this);
             }
         } catch (BranchRefusedException e) {
-            if (!held.isOver()) {
+            if (!held.hasEnded()) {
                 throw e;
             }
             LOG.debug(
@@ -199,7 +199,7 @@ final class HeldWork extends LocalBranch {
                     key().branch(),
                     e);
         } finally {
-            isRolledBack();
+            recordRollback();
         }
     }
 
@@ -208,8 +208,8 @@ final class HeldWork extends LocalBranch {
      * a part of a transaction has written.
      */
     @Override
-    void isLeftOpen() throws SQLException {
-        if (seemsToRead) {
+    void onCloseWhileOpen() throws SQLException {
+        if (appearsReadOnly) {
             commit();
         } else {
             rollBack();
@@ -217,8 +217,8 @@ final class HeldWork extends LocalBranch {
     }
 
     @Override
-    void isLost() {
-        held.end("the connection of its work was closed");
-        isRolledBack();
+    void onConnectionLost() {
+        held.abort("the connection of its work was closed");
+        recordRollback();
     }
 }

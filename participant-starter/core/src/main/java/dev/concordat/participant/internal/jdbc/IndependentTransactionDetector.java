@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 final class IndependentTransactionDetector {
 
     private final BranchEnlistment enlistment;
-    private final Optional<LocalTransactions.Begun> acquiredIn = LocalTransactions.innermost();
+    private final Optional<LocalTransactions.LocalTransaction> acquiredIn = LocalTransactions.innermost();
     private boolean acquiredByIndependentCode;
-    private LocalTransactions.@Nullable Begun tccTry;
+    private LocalTransactions.@Nullable LocalTransaction tccTry;
 
     /** Must be called on the thread that acquires the connection, whose Spring transaction it records. */
     IndependentTransactionDetector(BranchEnlistment enlistment) {
@@ -27,16 +27,16 @@ final class IndependentTransactionDetector {
      * connections were acquired never decides.
      */
     boolean isIndependent() {
-        Optional<LocalTransactions.Begun> transaction =
-                acquiredIn.filter(LocalTransactions.Begun::isActive).or(LocalTransactions::innermost);
+        Optional<LocalTransactions.LocalTransaction> transaction =
+                acquiredIn.filter(LocalTransactions.LocalTransaction::isActive).or(LocalTransactions::innermost);
         return transaction.map(this::isIndependentIn).orElse(false)
                 || (acquiredByIndependentCode
                         && enlistment.independentPackages().isCaller())
-                || IsolatedWork.isUnderWay();
+                || HibernateIsolatedWork.isActive();
     }
 
     /** A TCC try commits only the connection that inserted its record. Work on any other one is an ordinary branch. */
-    private boolean isIndependentIn(LocalTransactions.Begun transaction) {
+    private boolean isIndependentIn(LocalTransactions.LocalTransaction transaction) {
         if (transaction.isTccTry() && TccCalls.isBeginningTry()) {
             tccTry = transaction;
         }

@@ -34,7 +34,7 @@ public final class JdbcResource implements DefaultResource {
     private final PreparedBranches branches;
     private final DeferredCallbacks callbacks;
     private final HeldTransactions held;
-    private final Settlement settlement;
+    private final PhaseTwoExecutor executor;
 
     /** Creates a resource that holds no transactions open and does not limit slots. */
     public JdbcResource(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, DeferredCallbacks callbacks) {
@@ -44,7 +44,7 @@ public final class JdbcResource implements DefaultResource {
                 journal,
                 callbacks,
                 new HeldTransactions("none", 0, callbacks),
-                new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO)));
+                new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO)));
     }
 
     /** The connections of {@code phaseTwo} must be in auto-commit mode and never bound to a branch. */
@@ -54,18 +54,18 @@ public final class JdbcResource implements DefaultResource {
             FenceJournal journal,
             DeferredCallbacks callbacks,
             HeldTransactions held,
-            SlotGate slots) {
+            SlotAllocator slots) {
         this.callbacks = callbacks;
         this.held = held;
         this.branches = new PreparedBranches(phaseTwo, owner, journal, slots);
-        this.settlement = new Settlement(branches, callbacks, held);
+        this.executor = new PhaseTwoExecutor(branches, callbacks, held);
     }
 
     PreparedBranches branches() {
         return branches;
     }
 
-    SlotGate slots() {
+    SlotAllocator slots() {
         return branches.slots();
     }
 
@@ -74,15 +74,15 @@ public final class JdbcResource implements DefaultResource {
         return branches.owner();
     }
 
-    /** Returns the evidence about a branch; see {@link PreparedBranches#look}. */
-    BranchEvidence look(BranchKey key) {
-        return branches.look(key);
+    /** Returns the evidence about a branch; see {@link PreparedBranches#readEvidence}. */
+    BranchEvidence readEvidence(BranchKey key) {
+        return branches.readEvidence(key);
     }
 
     /** Returns the mark of another instance that holds this transaction open in this database. */
-    public Optional<String> holderElsewhere(TransactionId transaction) {
+    public Optional<String> findRemoteHolder(TransactionId transaction) {
         return branches.store().holders(owner(), transaction).stream()
-                .filter(mark -> !HeldTransactions.isMark(mark, held.instance()))
+                .filter(mark -> !HeldTransactions.isSessionMarkOf(mark, held.instance()))
                 .findFirst();
     }
 
@@ -96,8 +96,8 @@ public final class JdbcResource implements DefaultResource {
         return branches.store().blocking(owner());
     }
 
-    boolean remembers(BranchKey key) {
-        return branches.remembered().get(key).isPresent() || held.knows(key);
+    boolean isKnownLocally(BranchKey key) {
+        return branches.gidCache().get(key).isPresent() || held.contains(key);
     }
 
     /**
@@ -106,17 +106,17 @@ public final class JdbcResource implements DefaultResource {
      *
      * @param prepared the gids from the last scan, whose branches are not finished yet
      */
-    void hearOfOutcomes(Set<String> prepared) {
-        if (!callbacks.mayWait()) {
+    void fireCompletedCallbacks(Set<String> prepared) {
+        if (!callbacks.mayHavePending()) {
             return;
         }
-        List<BranchKey> awaited = branches.remembered().all().entrySet().stream()
-                .filter(known -> !prepared.contains(known.getValue()))
+        List<BranchKey> awaited = branches.gidCache().all().entrySet().stream()
+                .filter(entry -> !prepared.contains(entry.getValue()))
                 .map(Map.Entry::getKey)
-                .filter(settlement::isWaitedFor)
+                .filter(executor::hasPendingCallbacks)
                 .toList();
         if (!awaited.isEmpty()) {
-            settlement.hear(awaited).forEach(branches.remembered()::remove);
+            executor.fireCompletedCallbacks(awaited).forEach(branches.gidCache()::remove);
         }
     }
 
@@ -127,11 +127,11 @@ public final class JdbcResource implements DefaultResource {
 
     /** Returns the role that owns the branch's prepared transaction, which may be any role. */
     Optional<String> ownerOf(BranchKey key) {
-        return branches.store().find(owner(), key).map(BranchStore.Found::owner);
+        return branches.store().find(owner(), key).map(BranchStore.PreparedTransaction::owner);
     }
 
     /** Whether any of these gids belongs to this participant. */
-    boolean isAnyOurs(Collection<String> gids) {
+    boolean ownsAny(Collection<String> gids) {
         return gids.stream().anyMatch(gid -> Gid.parse(owner(), gid).isPresent());
     }
 
@@ -141,18 +141,18 @@ public final class JdbcResource implements DefaultResource {
     }
 
     /**
-     * {@code patience} maps the original timeout of a branch that this instance prepared to its effective timeout.
+     * {@code effectiveTimeout} maps the original timeout of a branch that this instance prepared to its effective timeout.
      * Other branches keep theirs, because only the preparing instance knows how long its decisions take.
      */
-    List<PreparedBranch> inDoubt(UnaryOperator<Duration> patience) {
+    List<PreparedBranch> inDoubt(UnaryOperator<Duration> effectiveTimeout) {
         List<PreparedBranch> all = new ArrayList<>();
         branches.store()
                 .inDoubt(owner())
                 .forEach(branch -> all.add(
-                        remembers(branch.branch())
-                                ? new PreparedBranch(branch.branch(), branch.age(), patience.apply(branch.timeout()))
+                        isKnownLocally(branch.branch())
+                                ? new PreparedBranch(branch.branch(), branch.age(), effectiveTimeout.apply(branch.timeout()))
                                 : branch));
-        all.addAll(held.waiting());
+        all.addAll(held.awaitingVote());
         return all;
     }
 
@@ -180,34 +180,34 @@ public final class JdbcResource implements DefaultResource {
             }
         } else {
             // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
-            held.decided(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
+            held.abortIfHeld(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
         }
-        return settle(
+        return executePlan(
                 order,
                 key,
-                new PhaseTwoPlan(order, branches.remembered().get(key).orElse(null)));
+                new PhaseTwoPlan(order, branches.gidCache().get(key).orElse(null)));
     }
 
     @Override
-    public void disown(BranchKey key) {
-        held.decided(key, "the vote for this branch was requested from another instance");
+    public void rollBackIfHeld(BranchKey key) {
+        held.abortIfHeld(key, "the vote for this branch was requested from another instance");
     }
 
     @Override
     public RollbackOutcome withdraw(BranchKey key) {
-        return settle(
+        return executePlan(
                         Order.ABORT,
                         key,
-                        PhaseTwoPlan.withdrawal(branches.remembered().get(key).orElse(null)))
+                        PhaseTwoPlan.withdrawal(branches.gidCache().get(key).orElse(null)))
                 .asRollback();
     }
 
     /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
-    private OrderResult settle(Order order, BranchKey key, PhaseTwoPlan plan) {
-        OrderResult answer = settlement.of(order, key, plan);
-        if (answer.result() == CommitResult.DONE || answer.result() == AbortResult.DONE) {
-            branches.remembered().remove(key);
+    private OrderResult executePlan(Order order, BranchKey key, PhaseTwoPlan plan) {
+        OrderResult result = executor.execute(order, key, plan);
+        if (result.result() == CommitResult.DONE || result.result() == AbortResult.DONE) {
+            branches.gidCache().remove(key);
         }
-        return answer;
+        return result;
     }
 }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 abstract class LocalBranch {
 
     private final BranchScope scope;
-    private final BranchId name;
+    private final BranchId id;
     private final BranchTransaction transaction;
 
-    /** {@code name} is the id under which the scope's branch registry lists this transaction. */
-    LocalBranch(BranchScope scope, BranchId name, BranchTransaction transaction) {
+    /** {@code id} is the id under which the scope's branch registry lists this transaction. */
+    LocalBranch(BranchScope scope, BranchId id, BranchTransaction transaction) {
         this.scope = scope;
-        this.name = name;
+        this.id = id;
         this.transaction = transaction;
     }
 
@@ -30,8 +30,8 @@ abstract class LocalBranch {
         return scope;
     }
 
-    final BranchId name() {
-        return name;
+    final BranchId id() {
+        return id;
     }
 
     final BranchKey key() {
@@ -59,58 +59,58 @@ abstract class LocalBranch {
      * Called when the connection is closed with the transaction still open, as happens for reads outside a local
      * transaction when auto-commit is off.
      */
-    abstract void isLeftOpen() throws SQLException;
+    abstract void onCloseWhileOpen() throws SQLException;
 
     /** Called when the connection is lost. */
-    abstract void isLost();
+    abstract void onConnectionLost();
 
     /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
-    void uses(@Nullable String sql) throws SQLException {
+    void inspectSql(@Nullable String sql) throws SQLException {
         if (sql != null) {
-            BatchSteps.check(scope, sql);
+            SpringBatchGuard.check(scope, sql);
         }
-        transaction.work().uses(sql);
+        transaction.openBranch().inspectSql(sql);
     }
 
-    /** Called before a statement is sent. {@link #rests} follows, whether or not the statement succeeds. */
-    void runs(Statement statement) throws SQLException {
-        transaction.work().runs(statement);
+    /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
+    void beforeStatement(Statement statement) throws SQLException {
+        transaction.openBranch().beforeStatement(statement);
     }
 
     /** Records that no statement is in flight. */
-    void rests() {
-        transaction.work().rests();
+    void afterStatement() {
+        transaction.openBranch().afterStatement();
     }
 
     /** Whether the database transaction was open and has since ended. */
-    boolean isGone() {
-        return transaction.work().isGone();
+    boolean hasEnded() {
+        return transaction.openBranch().hasEnded();
     }
 
     /** Records that the driver's connection was unwrapped. */
-    final void isPassedBy() {
-        transaction.work().isPassedBy();
+    final void onUnwrap() {
+        transaction.openBranch().onUnwrap();
     }
 
     /** Records that the server reported written rows. */
-    final void hasWritten() {
-        transaction.work().hasWritten();
+    final void markWritten() {
+        transaction.openBranch().markWritten();
     }
 
     /** Returns the exception to throw for a failed statement. */
-    final Exception explains(SQLException e) {
-        return transaction.work().explains(e);
+    final Exception translateFailure(SQLException e) {
+        return transaction.openBranch().translateFailure(e);
     }
 
     /**
      * Handles a database transaction that ended unexpectedly with an unknown outcome: the global transaction must not
      * commit.
      */
-    BranchRefusedException endedElsewhere() {
-        transaction.isOver();
+    BranchRefusedException onEndedExternally() {
+        transaction.onEnd();
         setRollbackOnly();
-        scope.branches().voted(name, Vote.REFUSED);
-        return Refusals.endedElsewhere(key());
+        scope.branches().recordVote(id, Vote.REFUSED);
+        return Refusals.endedExternally(key());
     }
 
     final void setRollbackOnly() {
@@ -119,12 +119,12 @@ abstract class LocalBranch {
                         "ended-elsewhere", "the local transaction of branch " + key().branch() + " was ended by SQL");
     }
 
-    final void isRolledBack() {
-        scope.branches().rolledBack(name, LocalWorks.current());
+    final void recordRollback() {
+        scope.branches().recordRollback(id, LocalWorkResolver.current());
     }
 
     /** Rethrows the failure, if any, of the operation that the application requested. */
-    static void raise(@Nullable Exception problem) throws SQLException {
+    static void rethrow(@Nullable Exception problem) throws SQLException {
         if (problem instanceof SQLException failed) {
             throw failed;
         } else if (problem instanceof RuntimeException failed) {

@@ -30,20 +30,20 @@ public final class OutsideWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutsideWrites.class);
     private static final int MAX_SITES = 1_000;
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration LOG_INTERVAL = Duration.ofDays(1);
 
     private final Mode mode;
     private final CallSites sites;
     private final ExpiringCache<String, Boolean> warned;
-    private final ExpiringCache<String, Long> asked;
+    private final ExpiringCache<String, Long> commitCounts;
     private volatile boolean ready;
 
     /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
     public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos) {
         this.mode = mode;
         this.sites = sites;
-        this.warned = new ExpiringCache<>(MAX_SITES, KEPT, nanos);
-        this.asked = new ExpiringCache<>(MAX_SITES, KEPT, nanos);
+        this.warned = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
+        this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
     }
 
     /** Returns a policy that allows all writes. */
@@ -52,7 +52,7 @@ public final class OutsideWrites {
     }
 
     /** Starts applying the policy. */
-    public void applicationIsReady() {
+    public void onApplicationReady() {
         ready = true;
     }
 
@@ -66,7 +66,7 @@ public final class OutsideWrites {
     }
 
     /** Replaces the server's read-only error with an explanation, if the policy has caused it. */
-    SQLException explained(SQLException failed) {
+    SQLException translateFailure(SQLException failure) {
         return areRefused()
                 ? new SQLException(
                         "A write outside of any global transaction is refused because"
@@ -74,13 +74,13 @@ public final class OutsideWrites {
                                 + " method, or set that property to warn or allow, which commits such writes"
                                 + " independently, at "
                                 + sites.find(),
-                        failed.getSQLState(),
-                        failed)
-                : failed;
+                        failure.getSQLState(),
+                        failure)
+                : failure;
     }
 
     /** Called when the driver reports that a statement has written. */
-    void written() {
+    void onWrite() {
         if (applies(Mode.WARN)) {
             warn(sites.find());
         }
@@ -90,7 +90,7 @@ public final class OutsideWrites {
      * Called before the commit of a local transaction that is not known to have written. Queries the server, with
      * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
-    void committing(Connection connection, DriverView driver) throws SQLException {
+    void beforeCommit(Connection connection, DriverView driver) throws SQLException {
         if (!applies(Mode.WARN)) {
             return;
         }
@@ -98,15 +98,15 @@ public final class OutsideWrites {
         if (warned.get(site).isPresent()) {
             return;
         }
-        long times = asked.get(site).orElse(0L) + 1;
-        asked.put(site, times);
-        if (Long.bitCount(times) == 1 && driver.hasWritten(connection)) {
+        long count = commitCounts.get(site).orElse(0L) + 1;
+        commitCounts.put(site, count);
+        if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
             warn(site);
         }
     }
 
     private void warn(String site) {
-        if (warned.putIfNew(site, true)) {
+        if (warned.putIfAbsent(site, true)) {
             LOG.warn(
                     "A write outside of any global transaction is committed independently. If that"
                             + " is intended, set concordat.participant.writes-outside=allow, at={}",

@@ -27,55 +27,55 @@ public final class ParticipatingDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(ParticipatingDatabase.class);
 
     /** The scan interval of an idle database, and so the delay in finding branches that another instance left there. */
-    private static final Duration QUIET = Duration.ofSeconds(5);
+    private static final Duration IDLE_SCAN_INTERVAL = Duration.ofSeconds(5);
 
     private final String source;
     private final DataSource phaseTwo;
     private final JdbcResource resource;
-    private final Admission admission;
-    private final AtomicReference<@Nullable ConnectionMetadata> introduction;
+    private final AdmissionCheck admissionCheck;
+    private final AtomicReference<@Nullable ConnectionMetadata> metadata;
     private final AtomicBoolean wasPrimary;
     private final Runnable reconnect;
-    private final AtomicBoolean lost = new AtomicBoolean();
-    private volatile Seen seen = new Seen(true, Set.of(), System.nanoTime());
+    private final AtomicBoolean unreachable = new AtomicBoolean();
+    private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime());
     private volatile boolean draining;
 
     /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
-    private record Seen(boolean any, Set<String> gids, long nanos) {}
+    private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos) {}
 
     private ParticipatingDatabase(
             String source,
             DataSource phaseTwo,
-            AtomicReference<@Nullable ConnectionMetadata> introduction,
+            AtomicReference<@Nullable ConnectionMetadata> metadata,
             AtomicBoolean wasPrimary,
             Runnable reconnect,
             JdbcResource resource,
-            Admission admission) {
+            AdmissionCheck admissionCheck) {
         this.wasPrimary = wasPrimary;
         this.reconnect = reconnect;
         this.source = source;
         this.phaseTwo = phaseTwo;
-        this.introduction = introduction;
+        this.metadata = metadata;
         this.resource = resource;
-        this.admission = admission;
+        this.admissionCheck = admissionCheck;
     }
 
     /** Creates the components that use the connections of phase two. */
     @FunctionalInterface
-    public interface Parts {
+    public interface ResourceFactory {
 
         /** Creates the resource that finishes this database's branches. */
         JdbcResource resource(DataSource phaseTwo);
     }
 
     /** Creates a database whose phase-two connections are not pooled. */
-    public static ParticipatingDatabase behind(
+    public static ParticipatingDatabase create(
             String source,
             DataSource connections,
-            ConnectionMetadataCache introductions,
-            Parts parts,
-            Admission admission) {
-        return behind(source, connections, () -> {}, introductions, parts, admission);
+            ConnectionMetadataCache metadataCache,
+            ResourceFactory factory,
+            AdmissionCheck admissionCheck) {
+        return create(source, connections, () -> {}, metadataCache, factory, admissionCheck);
     }
 
     /**
@@ -85,36 +85,36 @@ public final class ParticipatingDatabase {
      * @param connections connections for phase two: in auto-commit mode, and never bound to a branch
      * @param reconnect retires the pooled connections, so that new ones reach the server that the URL now resolves to
      */
-    public static ParticipatingDatabase behind(
+    public static ParticipatingDatabase create(
             String source,
             DataSource connections,
             Runnable reconnect,
-            ConnectionMetadataCache introductions,
-            Parts parts,
-            Admission admission) {
+            ConnectionMetadataCache metadataCache,
+            ResourceFactory factory,
+            AdmissionCheck admissionCheck) {
         AtomicBoolean wasPrimary = new AtomicBoolean();
-        AtomicReference<@Nullable ConnectionMetadata> introduction = new AtomicReference<>();
+        AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
         AtomicReference<@Nullable JdbcResource> resource = new AtomicReference<>();
         DataSource phaseTwo = new DelegatingDataSource(connections) {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 try {
-                    JdbcResource made = resource.get();
-                    ConnectionMetadata now = introductions.current(connection);
-                    if (!now.standby()) {
+                    JdbcResource created = resource.get();
+                    ConnectionMetadata current = metadataCache.current(connection);
+                    if (!current.standby()) {
                         wasPrimary.set(true);
-                    } else if (isPrimary(introduction.get())) {
+                    } else if (isPrimary(metadata.get())) {
                         reconnect.run();
                     }
-                    boolean isSomebodyElse = learn(source, introduction, now);
-                    if (made != null) {
-                        made.branches().server().reached(now.database());
-                        if (now.standby()) {
-                            made.branches().server().reachedStandby();
+                    boolean identityChanged = updateMetadata(source, metadata, current);
+                    if (created != null) {
+                        created.branches().server().onConnection(current.database());
+                        if (current.standby()) {
+                            created.branches().server().onStandbyConnection();
                         }
-                        if (isSomebodyElse) {
-                            made.branches().forgetDatabase();
+                        if (identityChanged) {
+                            created.branches().clearDialectCaches();
                         }
                     }
                     return connection;
@@ -124,32 +124,32 @@ public final class ParticipatingDatabase {
                 }
             }
         };
-        JdbcResource made = parts.resource(phaseTwo);
-        resource.set(made);
-        return new ParticipatingDatabase(source, phaseTwo, introduction, wasPrimary, reconnect, made, admission);
+        JdbcResource created = factory.resource(phaseTwo);
+        resource.set(created);
+        return new ParticipatingDatabase(source, phaseTwo, metadata, wasPrimary, reconnect, created, admissionCheck);
     }
 
-    private static boolean isPrimary(@Nullable ConnectionMetadata known) {
-        return known != null && !known.standby();
+    private static boolean isPrimary(@Nullable ConnectionMetadata cached) {
+        return cached != null && !cached.standby();
     }
 
     /**
      * Stores the metadata and returns whether the database or role has changed, which invalidates cached memberships.
      */
-    private static boolean learn(
-            String source, AtomicReference<@Nullable ConnectionMetadata> known, ConnectionMetadata now) {
-        ConnectionMetadata before = known.getAndSet(now);
-        if (before != null
-                && !before.database().sharesOriginWith(now.database())
-                && !before.database().isProvisionalFor(now.database())) {
+    private static boolean updateMetadata(
+            String source, AtomicReference<@Nullable ConnectionMetadata> cached, ConnectionMetadata current) {
+        ConnectionMetadata previous = cached.getAndSet(current);
+        if (previous != null
+                && !previous.database().sharesOriginWith(current.database())
+                && !previous.database().isProvisionalFor(current.database())) {
             LOG.warn(
                     "The DataSource now connects to a different database, so this instance cannot finish"
                             + " the branches prepared in the previous one, dataSource={}, before={}, now={}",
                     source,
-                    before.name() + " on server " + before.database().server(),
-                    now.name() + " on server " + now.database().server());
+                    previous.name() + " on server " + previous.database().server(),
+                    current.name() + " on server " + current.database().server());
         }
-        return before != null && !before.worksAs(now);
+        return previous != null && !previous.hasSameDatabaseAndRoles(current);
     }
 
     /** Returns the name of the DataSource bean. */
@@ -158,8 +158,8 @@ public final class ParticipatingDatabase {
     }
 
     /** Returns the metadata of the last phase-two connection; empty until one has succeeded. */
-    public Optional<ConnectionMetadata> introduction() {
-        return Optional.ofNullable(introduction.get());
+    public Optional<ConnectionMetadata> metadata() {
+        return Optional.ofNullable(metadata.get());
     }
 
     /**
@@ -167,16 +167,16 @@ public final class ParticipatingDatabase {
      *
      * @throws SQLException if the database is unreachable
      */
-    public ConnectionMetadata introduce() throws SQLException {
+    public ConnectionMetadata fetchMetadata() throws SQLException {
         try (Connection connection = phaseTwo.getConnection()) {
-            return introduction().orElseThrow(() -> new SQLException(connection + " did not identify its database"));
+            return metadata().orElseThrow(() -> new SQLException(connection + " did not identify its database"));
         }
     }
 
     /** Refreshes the metadata. If the database is unreachable, keeps the previous metadata and returns false. */
     public boolean refresh() {
         try {
-            introduce();
+            fetchMetadata();
             return true;
         } catch (SQLException e) {
             LOG.debug("A database is unreachable, dataSource={}", source, e);
@@ -191,8 +191,8 @@ public final class ParticipatingDatabase {
 
     /** Whether the last connection of phase two reached a standby. */
     public boolean isStandby() {
-        ConnectionMetadata known = introduction.get();
-        return known != null && known.standby();
+        ConnectionMetadata cached = metadata.get();
+        return cached != null && cached.standby();
     }
 
     /** Whether phase two has ever reached a primary here. */
@@ -202,18 +202,18 @@ public final class ParticipatingDatabase {
 
     /** Whether phase two connects to that database or to a physical copy of it. */
     public boolean sharesOriginWith(DatabaseIdentity database) {
-        ConnectionMetadata known = introduction.get();
-        return known != null && known.database().sharesOriginWith(database);
+        ConnectionMetadata cached = metadata.get();
+        return cached != null && cached.database().sharesOriginWith(database);
     }
 
     /** Marks the database unreachable; returns false if it already was. */
-    boolean isLost() {
-        return lost.compareAndSet(false, true);
+    boolean markUnreachable() {
+        return unreachable.compareAndSet(false, true);
     }
 
     /** Marks the database reachable. */
-    void isFound() {
-        if (lost.compareAndSet(true, false)) {
+    void markReachable() {
+        if (unreachable.compareAndSet(true, false)) {
             LOG.info("A database is reachable again, dataSource={}", source);
         }
     }
@@ -228,52 +228,52 @@ public final class ParticipatingDatabase {
         return resource.unfinishable();
     }
 
-    Admission admission() {
-        return admission;
+    AdmissionCheck admission() {
+        return admissionCheck;
     }
 
     /** Whether phase two connects to that database. */
-    boolean isAt(DatabaseIdentity database) {
-        return introduction().filter(known -> known.database().equals(database)).isPresent();
+    boolean connectsTo(DatabaseIdentity database) {
+        return metadata().filter(cached -> cached.database().equals(database)).isPresent();
     }
 
     /**
      * Whether phase two connects to a primary and may finish transactions that the role of {@code session} prepares.
      */
     boolean canFinishFor(ConnectionMetadata session) {
-        return introduction()
-                .filter(known -> !known.standby())
-                .filter(known -> known.superuser() || known.isSameOnceTheRoleIsPutBack(session))
+        return metadata()
+                .filter(cached -> !cached.standby())
+                .filter(cached -> cached.superuser() || cached.hasSamePrepareRole(session))
                 .isPresent();
     }
 
     /** Records the gids that a scan has just found on the server; null if the scan failed. */
-    public void saw(@Nullable Collection<String> gids) {
-        seen = new Seen(
-                gids == null || resource.isAnyOurs(gids),
+    public void recordScan(@Nullable Collection<String> gids) {
+        lastScan = new ScanResult(
+                gids == null || resource.ownsAny(gids),
                 gids == null ? Set.of() : Set.copyOf(gids),
                 System.nanoTime());
     }
 
     /** Runs the deferred callbacks of branches that, according to the last scan, other instances have finished. */
-    public void hearOfOutcomes() {
-        resource.hearOfOutcomes(seen.gids());
+    public void fireCompletedCallbacks() {
+        resource.fireCompletedCallbacks(lastScan.gids());
     }
 
     /**
      * Whether this participant may have prepared branches here: the last scan found some, or there is no scan result.
      */
-    public boolean mayWait() {
-        return seen.any();
+    public boolean mayHavePreparedBranches() {
+        return lastScan.mayHaveBranches();
     }
 
     /** Whether the next regular scan may find a change. An idle database needs only an occasional scan. */
-    public boolean isWorthALook() {
-        ConnectionMetadata known = introduction.get();
-        return known == null
-                || mayWait()
-                || !resource.slots().isQuiet(known.database())
-                || System.nanoTime() - seen.nanos() >= QUIET.toNanos();
+    public boolean isScanDue() {
+        ConnectionMetadata cached = metadata.get();
+        return cached == null
+                || mayHavePreparedBranches()
+                || !resource.slots().isIdle(cached.database())
+                || System.nanoTime() - lastScan.nanos() >= IDLE_SCAN_INTERVAL.toNanos();
     }
 
     /** While draining, each listing of branches in doubt queries the server: the last scan misses those prepared since. */
@@ -283,13 +283,13 @@ public final class ParticipatingDatabase {
 
     /** Lists the branches that wait for their decision. Their timeouts are shortened while slots are scarce. */
     List<PreparedBranch> inDoubt() {
-        if (!draining && !mayWait()) {
-            return resource.held().waiting();
+        if (!draining && !mayHavePreparedBranches()) {
+            return resource.held().awaitingVote();
         }
-        ConnectionMetadata known = introduction.get();
-        return known == null
+        ConnectionMetadata cached = metadata.get();
+        return cached == null
                 ? resource.inDoubt()
-                : resource.inDoubt(usually -> resource.slots().timeout(known.database(), usually));
+                : resource.inDoubt(normalTimeout -> resource.slots().timeout(cached.database(), normalTimeout));
     }
 
     /** Returns the DataSource of phase two. */
@@ -300,8 +300,8 @@ public final class ParticipatingDatabase {
     @Override
     public String toString() {
         return source
-                + introduction()
-                        .map(known -> " (database " + known.name() + ", role " + known.role() + ")")
+                + metadata()
+                        .map(cached -> " (database " + cached.name() + ", role " + cached.role() + ")")
                         .orElse(" (not reached yet)");
     }
 }

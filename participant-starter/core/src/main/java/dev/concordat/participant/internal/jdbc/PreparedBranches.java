@@ -20,19 +20,19 @@ import javax.sql.DataSource;
  */
 final class PreparedBranches {
 
-    private static final int MAX_REMEMBERED = 10_000;
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration RETENTION = Duration.ofHours(1);
 
     private final DialectPart<BranchStore> store;
     private final Gid.Owner owner;
     private final FenceJournal journal;
-    private final SlotGate slots;
-    private final ReachedServer server = new ReachedServer();
-    private final EarlierCalls earlier = new EarlierCalls(System::nanoTime);
-    private final ExpiringCache<BranchKey, String> remembered =
-            new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
+    private final SlotAllocator slots;
+    private final PrimaryTracker server = new PrimaryTracker();
+    private final RepeatedCallHint repeatedCallHint = new RepeatedCallHint(System::nanoTime);
+    private final ExpiringCache<BranchKey, String> gidCache =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
 
-    PreparedBranches(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, SlotGate slots) {
+    PreparedBranches(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, SlotAllocator slots) {
         this.store = new DialectPart<>(phaseTwo, Dialect::branches);
         this.owner = owner;
         this.journal = journal;
@@ -51,31 +51,31 @@ final class PreparedBranches {
         return journal;
     }
 
-    SlotGate slots() {
+    SlotAllocator slots() {
         return slots;
     }
 
-    ReachedServer server() {
+    PrimaryTracker server() {
         return server;
     }
 
-    EarlierCalls earlier() {
-        return earlier;
+    RepeatedCallHint repeatedCallHint() {
+        return repeatedCallHint;
     }
 
     /** Returns the gids of the unfinished branches that this instance has prepared. */
-    ExpiringCache<BranchKey, String> remembered() {
-        return remembered;
+    ExpiringCache<BranchKey, String> gidCache() {
+        return gidCache;
     }
 
     /** Clears the dialect's caches, because the connections now reach another database or use another role. */
-    void forgetDatabase() {
-        store.ifCreated().ifPresent(BranchStore::forget);
+    void clearDialectCaches() {
+        store.ifCreated().ifPresent(BranchStore::clearCache);
     }
 
     /** Caches the gid, which saves a lookup if the order reaches the preparing instance. Only an optimization. */
-    void remember(Gid gid) {
-        remembered.put(gid.key(), gid.format());
+    void cacheGid(Gid gid) {
+        gidCache.put(gid.key(), gid.format());
     }
 
     /** Whether this database has a tombstone for the branch. */
@@ -88,31 +88,31 @@ final class PreparedBranches {
      *
      * @throws IllegalStateException if it was not read from one primary
      */
-    BranchEvidence look(BranchKey key) {
-        long mark = server.mark();
+    BranchEvidence readEvidence(BranchKey key) {
+        long epoch = server.epoch();
         BranchEvidence evidence = read(key);
-        if (!server.isOnePrimarySince(mark)) {
-            throw new IllegalStateException(ReachedServer.NOT_ONE_PRIMARY);
+        if (!server.isSamePrimarySince(epoch)) {
+            throw new IllegalStateException(PrimaryTracker.PRIMARY_CHANGED);
         }
         return evidence;
     }
 
     /** Reads the fence last, so that a branch that is committed in between is seen there. */
     private BranchEvidence read(BranchKey key) {
-        Optional<BranchStore.Found> found = store().find(owner, key);
+        Optional<BranchStore.PreparedTransaction> found = store().find(owner, key);
         if (found.isPresent()) {
             return found.get().isForeign()
                     ? new BranchEvidence.Foreign(
-                            found.get().owner(), found.get().self())
+                            found.get().owner(), found.get().serviceRole())
                     : new BranchEvidence.Prepared();
         }
-        return journal.find(key).<BranchEvidence>map(BranchEvidence.Fenced::new).orElseGet(BranchEvidence.Nothing::new);
+        return journal.find(key).<BranchEvidence>map(BranchEvidence.Fenced::new).orElseGet(BranchEvidence.Absent::new);
     }
 
-    void slotIsFree(String gid, boolean committed) {
-        DatabaseIdentity reached = server.database();
-        if (reached != null) {
-            slots.ended(reached, gid, committed);
+    void releaseSlot(String gid, boolean committed) {
+        DatabaseIdentity database = server.database();
+        if (database != null) {
+            slots.onCompleted(database, gid, committed);
         }
     }
 
@@ -121,13 +121,13 @@ final class PreparedBranches {
      * it may still be in flight.
      */
     boolean isPrepared(Gid gid) {
-        long mark = server.mark();
-        return store().isPrepared(gid) && store().awaitReplication(owner) && server.isOnePrimarySince(mark);
+        long epoch = server.epoch();
+        return store().isPrepared(gid) && store().awaitReplication(owner) && server.isSamePrimarySince(epoch);
     }
 
     /** Describes the tables shared between a branch that is rolling back and an earlier prepared branch of its transaction. */
-    Optional<String> overlap(BranchKey key, int backend) {
-        boolean first = !remembered.any(other -> other.transaction().equals(key.transaction()));
-        return first ? Optional.empty() : store().overlap(owner, key, backend);
+    Optional<String> describeSelfConflict(BranchKey key, int backend) {
+        boolean firstBranch = !gidCache.anyKeyMatches(other -> other.transaction().equals(key.transaction()));
+        return firstBranch ? Optional.empty() : store().overlap(owner, key, backend);
     }
 }

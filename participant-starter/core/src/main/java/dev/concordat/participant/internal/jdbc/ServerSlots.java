@@ -15,45 +15,45 @@ import java.util.function.Function;
 final class ServerSlots {
 
     private final SlotClaims claims;
-    private final int mostWaiting;
-    private final Runnable shortage;
+    private final int maxWaiters;
+    private final Runnable onShortage;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
     /** Counted separately, because waiters leave the condition's queue whenever they recheck. Guarded by the lock. */
-    private int waiting;
+    private int waiters;
 
-    /** At most {@code mostWaiting} threads wait concurrently; {@code shortage} runs whenever a thread waits. */
-    ServerSlots(SlotClaims claims, int mostWaiting, Runnable shortage) {
+    /** At most {@code maxWaiters} threads wait concurrently; {@code onShortage} runs whenever a thread waits. */
+    ServerSlots(SlotClaims claims, int maxWaiters, Runnable onShortage) {
         this.claims = claims;
-        this.mostWaiting = mostWaiting;
-        this.shortage = shortage;
+        this.maxWaiters = maxWaiters;
+        this.onShortage = onShortage;
     }
 
-    boolean isWaitedFor() {
+    boolean hasWaiters() {
         lock.lock();
         try {
-            return waiting > 0;
+            return waiters > 0;
         } finally {
             lock.unlock();
         }
     }
 
     /** Applies a function to the current claims under the lock. */
-    <T> T ask(Function<SlotClaims, T> question) {
+    <T> T query(Function<SlotClaims, T> function) {
         lock.lock();
         try {
-            return question.apply(claims);
+            return function.apply(claims);
         } finally {
             lock.unlock();
         }
     }
 
     /** Updates the claims and wakes all waiting threads to recheck. */
-    void tell(Consumer<SlotClaims> news) {
+    void update(Consumer<SlotClaims> change) {
         lock.lock();
         try {
-            news.accept(claims);
+            change.accept(claims);
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -63,40 +63,40 @@ final class ServerSlots {
     /**
      * Waits until a branch may begin.
      *
-     * @param before number of branches that its transaction already has
-     * @param then runs at that moment under the lock, before any other thread is admitted
+     * @param priorBranches number of branches that its transaction already has
+     * @param onAdmitted runs at that moment under the lock, before any other thread is admitted
      * @return false if the wait timed out, too many threads are already waiting, or the thread was interrupted
      */
-    boolean await(int before, Duration longest, Consumer<SlotClaims> then) {
+    boolean await(int priorBranches, Duration timeout, Consumer<SlotClaims> onAdmitted) {
         lock.lock();
         try {
-            if (!claims.mayBegin(before) && (longest.isZero() || waiting >= mostWaiting || !waited(before, longest))) {
+            if (!claims.mayBegin(priorBranches) && (timeout.isZero() || waiters >= maxWaiters || !awaitCapacity(priorBranches, timeout))) {
                 return false;
             }
-            then.accept(claims);
+            onAdmitted.accept(claims);
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    private boolean waited(int before, Duration longest) {
-        waiting++;
+    private boolean awaitCapacity(int priorBranches, Duration timeout) {
+        waiters++;
         try {
-            long left = longest.toNanos();
-            while (!claims.mayBegin(before)) {
-                if (left <= 0) {
+            long remaining = timeout.toNanos();
+            while (!claims.mayBegin(priorBranches)) {
+                if (remaining <= 0) {
                     return false;
                 }
-                shortage.run();
-                left = changed.awaitNanos(left);
+                onShortage.run();
+                remaining = changed.awaitNanos(remaining);
             }
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         } finally {
-            waiting--;
+            waiters--;
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -36,89 +36,89 @@ final class SessionGuard {
 
     /** Resolves the driver view on first use, so that a lazy connection is not fetched just to inspect it. */
     DriverView driver() throws SQLException {
-        followSession();
-        DriverView known = driver;
-        if (known == null) {
-            known = enlistment.driver(connection);
-            driver = known;
+        detectSessionSwitch();
+        DriverView cached = driver;
+        if (cached == null) {
+            cached = enlistment.driver(connection);
+            driver = cached;
         }
-        return known;
+        return cached;
     }
 
     /** Returns the driver view if the connection has been used. */
     @Nullable
-    DriverView knownDriver() {
+    DriverView cachedDriver() {
         return driver;
     }
 
     /** Drops the cached state of a session that a driver wrapper has left. A branch stays with its original session. */
-    private void followSession() throws SQLException {
+    private void detectSessionSwitch() throws SQLException {
         if (!inBranch.getAsBoolean() && driver != null && !driver.isSessionOf(connection)) {
-            ReadOnlySession former = readOnly;
+            ReadOnlySession previous = readOnly;
             readOnly = null;
             driver = enlistment.driver(connection);
-            if (former != null) {
-                former.offInFormerSession();
+            if (previous != null) {
+                previous.disableInPreviousSession();
             }
         }
     }
 
-    boolean isOn() {
-        return readOnly != null && readOnly.isOn();
+    boolean isEnabled() {
+        return readOnly != null && readOnly.isEnabled();
     }
 
-    boolean wasSwitchedOff() {
-        return readOnly != null && readOnly.wasSwitchedOff();
+    boolean wasDisabledExternally() {
+        return readOnly != null && readOnly.wasDisabledExternally();
     }
 
     /** Makes the session read-only. */
-    void on() throws SQLException {
-        followSession();
+    void enable() throws SQLException {
+        detectSessionSwitch();
         if (readOnly == null) {
             readOnly = driver().readOnlySession(connection);
         }
-        readOnly.on();
+        readOnly.enable();
     }
 
     /** Makes a transaction that begins now read-only. A session setting would apply only to later ones. */
-    void onForThisTransaction() throws SQLException {
+    void enableForTransaction() throws SQLException {
         DriverView.State state = driver().state();
         if (state != DriverView.State.OPEN && state != DriverView.State.FAILED) {
-            driver().readOnlySession(connection).onForThisTransaction();
+            driver().readOnlySession(connection).enableForTransaction();
         }
     }
 
-    void off() throws SQLException {
-        followSession();
+    void disable() throws SQLException {
+        detectSessionSwitch();
         if (readOnly != null) {
-            Connections.cleanUp(connection, readOnly::off);
+            ConnectionCleanup.cleanUp(connection, readOnly::disable);
         }
     }
 
     /** Forwards the application's call; {@code unwrapped} is whether statements may bypass the wrapper. */
-    void setReadOnly(boolean on, boolean unwrapped) throws SQLException {
+    void setReadOnly(boolean requested, boolean unwrapped) throws SQLException {
         if (readOnly != null && !unwrapped && connection.getAutoCommit()) {
             // A wrapper may return this session to a pool of its own now. The next statement sets the guard again.
-            off();
+            disable();
         }
-        connection.setReadOnly(on);
+        connection.setReadOnly(requested);
         if (readOnly != null) {
-            readOnly.driverModeChanged();
+            readOnly.onDriverModeChanged();
         }
     }
 
     /** Resets read-only mode outside a transaction, because the pool's rollback would undo a setting made inside one. */
-    void offBeforeThePool() throws SQLException {
-        followSession();
+    void resetBeforeClose() throws SQLException {
+        detectSessionSwitch();
         if (readOnly == null || connection.isClosed()) {
             return;
         }
-        if (readOnly.isOn() && !connection.getAutoCommit()) {
-            Connections.cleanUp(connection, () -> {
+        if (readOnly.isEnabled() && !connection.getAutoCommit()) {
+            ConnectionCleanup.cleanUp(connection, () -> {
                 connection.rollback();
                 connection.setAutoCommit(true);
             });
         }
-        off();
+        disable();
     }
 }

@@ -6,21 +6,21 @@ import org.jspecify.annotations.Nullable;
  * The session state that outlives a transaction and that the application has set through its connection.
  *
  * @param schema the schema set by {@code setSchema}; null if none was set
- * @param touched whether any other state was set
+ * @param modified whether any other state was set
  */
-record SessionState(@Nullable String schema, boolean touched) {
+record SessionState(@Nullable String schema, boolean modified) {
 
-    static final SessionState UNTOUCHED = new SessionState(null, false);
+    static final SessionState INITIAL = new SessionState(null, false);
 
     boolean isSet() {
-        return schema != null || touched;
+        return schema != null || modified;
     }
 
     SessionState withSchema(@Nullable String name) {
-        return new SessionState(name, touched);
+        return new SessionState(name, modified);
     }
 
-    SessionState touchedToo() {
+    SessionState asModified() {
         return new SessionState(schema, true);
     }
 }

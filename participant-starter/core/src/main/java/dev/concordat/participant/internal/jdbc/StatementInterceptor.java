@@ -47,7 +47,7 @@ final class StatementInterceptor {
         }
         LocalBranch branch = transaction.branch();
         if (branch != null) {
-            branch.runs(statement);
+            branch.beforeStatement(statement);
         } else if (scope.isEmpty()) {
             driver.resetBranchSettings(guard.connection());
         }
@@ -57,7 +57,7 @@ final class StatementInterceptor {
     void afterStatement() {
         LocalBranch branch = transaction.branch();
         if (branch != null) {
-            branch.rests();
+            branch.afterStatement();
         }
     }
 
@@ -65,13 +65,13 @@ final class StatementInterceptor {
     void onSuccess(DriverView.State before, boolean written) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
-            unenlisted.succeeded(written);
+            unenlisted.onStatementSuccess(written);
             return;
         }
-        current.rests();
+        current.afterStatement();
         transaction.requireSameSession(current);
         if (written) {
-            current.hasWritten();
+            current.markWritten();
         }
         transaction.requireStillOpen(current, before);
     }
@@ -80,10 +80,10 @@ final class StatementInterceptor {
     Exception onFailure(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
-            return unenlisted.failed(e);
+            return unenlisted.onStatementFailure(e);
         }
-        Exception translated = current.explains(e);
-        current.rests();
+        Exception translated = current.translateFailure(e);
+        current.afterStatement();
         try {
             transaction.requireStillOpen(current, before);
         } catch (BranchRefusedException refused) {

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
@@ -11,13 +11,13 @@ import java.sql.SQLException;
  * The connection to which an {@link EnlistingConnection} forwards. In a conversation, it switches between the
  * application's connection, that of the held transaction, and a lazy replacement.
  */
-final class TargetConnection implements OwnConnection {
+final class TargetConnection implements ApplicationConnection {
 
     private final SessionGuard guard;
     private final ConnectionSupplier replacements;
     private boolean readOnlyRequested;
     private boolean unwrapped;
-    private SessionState session = SessionState.UNTOUCHED;
+    private SessionState session = SessionState.INITIAL;
 
     TargetConnection(SessionGuard guard, ConnectionSupplier replacements) {
         this.guard = guard;
@@ -52,11 +52,11 @@ final class TargetConnection implements OwnConnection {
 
     /** Records a change of session state other than the schema. */
     void markSessionModified() {
-        session = session.touchedToo();
+        session = session.asModified();
     }
 
     @Override
-    public Connection present() {
+    public Connection current() {
         return guard.connection();
     }
 
@@ -66,7 +66,7 @@ final class TargetConnection implements OwnConnection {
     }
 
     @Override
-    public void giveAway() throws SQLException {
+    public void transferOwnership() throws SQLException {
         readOnlyRequested = isDeclaredReadOnly();
         switchToLazyConnection();
     }
@@ -77,22 +77,22 @@ final class TargetConnection implements OwnConnection {
     }
 
     @Override
-    public void giveBack() throws SQLException {
+    public void returnToPool() throws SQLException {
         Connection connection = guard.connection();
         boolean inTransaction = guard.driver().state() == DriverView.State.OPEN
                 || guard.driver().state() == DriverView.State.FAILED;
         boolean written = inTransaction && hasWritten(connection);
-        giveAway();
+        transferOwnership();
         try (connection) {
             if (inTransaction) {
                 // Otherwise the pool would turn auto-commit back on, which commits.
-                Connections.cleanUp(connection, connection::rollback);
+                ConnectionCleanup.cleanUp(connection, connection::rollback);
             }
         }
         if (written) {
             BranchScope scope = BranchScope.current().orElseThrow();
             scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
-            throw Refusals.unseenInConversation(scope.transaction());
+            throw Refusals.unwrapInConversation(scope.transaction());
         }
     }
 

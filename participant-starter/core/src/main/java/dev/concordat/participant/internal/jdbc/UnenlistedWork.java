@@ -15,7 +15,7 @@ final class UnenlistedWork {
     private final BranchEnlistment enlistment;
 
     /** The scope in which the last auto-commit statement ran. */
-    private @Nullable BranchScope autoCommitIn;
+    private @Nullable BranchScope autoCommitScope;
 
     private boolean hasWritten;
 
@@ -28,82 +28,82 @@ final class UnenlistedWork {
      * Allows writes, unless the service may write only in global transactions, or the thread was started in a global
      * transaction but has no transaction context.
      */
-    void allowIfPermitted() throws SQLException {
+    void applyWritePolicy() throws SQLException {
         if (BranchScope.current().isPresent()
-                || !(enlistment.outside().areRefused()
-                        || BranchScope.strayedFrom().isPresent())) {
-            guard.off();
-        } else if (guard.connection().getAutoCommit() || guard.isOn()) {
-            guard.on();
+                || !(enlistment.outsideWrites().areRefused()
+                        || BranchScope.strayThreadOrigin().isPresent())) {
+            guard.disable();
+        } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
+            guard.enable();
         } else {
-            guard.onForThisTransaction();
+            guard.enableForTransaction();
         }
     }
 
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
-    void autoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
+    void guardAutoCommit(BranchScope scope, @Nullable String sql) throws SQLException {
         if (enlistment.independentPackages().isCaller()) {
-            autoCommitIn = null;
-            guard.off();
+            autoCommitScope = null;
+            guard.disable();
             return;
         }
-        autoCommitIn = scope;
-        if (enlistment.closesAutoCommit()) {
+        autoCommitScope = scope;
+        if (enlistment.blocksAutoCommitWrites()) {
             if (sql != null) {
                 guard.driver().rules().checkAutoCommit(scope.transaction(), sql, enlistment::stores);
             }
-            guard.on();
+            guard.enable();
         }
     }
 
     /** Prevents a local transaction in a read-only call from writing. */
-    void readOnlyCall(BranchScope scope, @Nullable String sql) throws SQLException {
+    void guardReadOnlyCall(BranchScope scope, @Nullable String sql) throws SQLException {
         scope.markRead();
         if (sql != null && guard.driver().rules().mayLeaveReadOnlyTransaction(sql)) {
             throw Guards.WRITES.rejectWrite(scope, "a statement tried to leave the read-only transaction", null);
         }
-        guard.onForThisTransaction();
+        guard.enableForTransaction();
     }
 
     /** Called after a statement has succeeded. */
-    void succeeded(boolean written) {
-        if (autoCommitIn != null && guard.wasSwitchedOff()) {
-            autoCommitIn.branches().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
-            throw Refusals.writesOutside(autoCommitIn.transaction(), null);
+    void onStatementSuccess(boolean written) {
+        if (autoCommitScope != null && guard.wasDisabledExternally()) {
+            autoCommitScope.branches().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
+            throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
         if (written && BranchScope.current().isEmpty()) {
             hasWritten = true;
-            enlistment.outside().written();
+            enlistment.outsideWrites().onWrite();
         }
     }
 
     /** Called after a statement has failed; returns the exception to throw. */
-    Exception failed(SQLException e) {
-        DriverView driver = guard.knownDriver();
+    Exception onStatementFailure(SQLException e) {
+        DriverView driver = guard.cachedDriver();
         if (driver == null || !driver.isReadOnlyViolation(e)) {
             return e;
         }
         Guards.WRITES.rejectStrayThread();
-        Optional<BranchScope> unlisted = BranchScope.current().filter(BranchScope::isReadOnly);
-        if (unlisted.isPresent()) {
-            return Guards.WRITES.rejectWrite(unlisted.get(), "a statement tried to write", e);
+        Optional<BranchScope> readOnlyScope = BranchScope.current().filter(BranchScope::isReadOnly);
+        if (readOnlyScope.isPresent()) {
+            return Guards.WRITES.rejectWrite(readOnlyScope.get(), "a statement tried to write", e);
         }
-        return autoCommitIn != null && guard.isOn()
-                ? Refusals.writesOutside(autoCommitIn.transaction(), e)
-                : enlistment.outside().explained(e);
+        return autoCommitScope != null && guard.isEnabled()
+                ? Refusals.autoCommitWrite(autoCommitScope.transaction(), e)
+                : enlistment.outsideWrites().translateFailure(e);
     }
 
     /** Called before the commit of a local transaction. */
-    void committing() throws SQLException {
-        boolean known = hasWritten;
+    void beforeCommit() throws SQLException {
+        boolean writeReported = hasWritten;
         hasWritten = false;
-        DriverView driver = guard.knownDriver();
-        if (!known
+        DriverView driver = guard.cachedDriver();
+        if (!writeReported
                 && driver != null
                 && BranchScope.current().isEmpty()
                 && driver.state() != DriverView.State.IDLE
                 && !driver.isReadOnly(guard.connection())) {
-            enlistment.outside().committing(guard.connection(), driver);
+            enlistment.outsideWrites().beforeCommit(guard.connection(), driver);
         }
     }
 }

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the owner of this service's branches
  * @param instance the name of this instance among those of the participant
- * @param life the name of this process as a holder of open transactions. It changes on restart, so that a new process
+ * @param incarnation the name of this process as a holder of open transactions. It changes on restart, so that a new process
  *     with a configured instance name is not mistaken for the one that held them
- * @param missing describes the setting that is required before this service can participate; null if none is missing
+ * @param missingSetting describes the setting that is required before this service can participate; null if none is missing
  */
 public record Identity(
         Gid.Owner owner,
         String instance,
-        String life,
-        @Nullable String missing) {
+        String incarnation,
+        @Nullable String missingSetting) {
 
     public ParticipantName participant() {
         return owner.participant();

@@ -32,7 +32,7 @@ public final class LeaseTerms implements Lease.Terms {
     }
 
     /** Records that the web server, if there is one, is now listening. */
-    public void applicationStarted() {
+    public void onApplicationStarted() {
         started = true;
     }
 
@@ -44,10 +44,10 @@ public final class LeaseTerms implements Lease.Terms {
     @Override
     public @Nullable LeaseRequest request() {
 
-        String own = started ? url.get() : null;
+        String callbackUrl = started ? url.get() : null;
         // An instance without a resource could finish no branch of the other instances.
-        return (databases.isEmpty() && !hasOtherResources.getAsBoolean()) || (own == null && channel == null)
+        return (databases.isEmpty() && !hasOtherResources.getAsBoolean()) || (callbackUrl == null && channel == null)
                 ? null
-                : new LeaseRequest(own, ttl, channel, databases.references());
+                : new LeaseRequest(callbackUrl, ttl, channel, databases.references());
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.lifecycle;
 
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.delivery.OrderDelivery;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.time.Duration;
@@ -32,49 +32,49 @@ public final class ParticipantLifecycle
     private final LocalDatabases databases;
     private final CoordinatorContact contact;
     private final Runnable resolver;
-    private final Supplier<@Nullable Delivery> deliveries;
-    private final Runnable started;
+    private final Supplier<@Nullable OrderDelivery> deliveryFactory;
+    private final Runnable onStarted;
     private final Duration interval;
     private volatile @Nullable BackgroundWork work;
-    private volatile @Nullable Delivery delivery;
+    private volatile @Nullable OrderDelivery orderDelivery;
     private volatile boolean closing;
 
     /**
      * Creates a lifecycle that is not running yet.
      *
-     * @param deliveries creates a delivery for each start; returns null if this service cannot participate
-     * @param started runs when the web server has its port
+     * @param deliveryFactory creates a delivery for each start; returns null if this service cannot participate
+     * @param onStarted runs when the web server has its port
      */
     public ParticipantLifecycle(
             ApplicationContext context,
             LocalDatabases databases,
             CoordinatorContact contact,
             Runnable resolver,
-            Supplier<@Nullable Delivery> deliveries,
-            Runnable started,
+            Supplier<@Nullable OrderDelivery> deliveryFactory,
+            Runnable onStarted,
             Duration interval) {
         this.context = context;
         this.databases = databases;
         this.contact = contact;
         this.resolver = resolver;
-        this.deliveries = deliveries;
-        this.started = started;
+        this.deliveryFactory = deliveryFactory;
+        this.onStarted = onStarted;
         this.interval = interval;
     }
 
     /** Returns the delivery; null before the start and after the stop. */
     @Nullable
-    public Delivery delivery() {
-        return delivery;
+    public OrderDelivery delivery() {
+        return orderDelivery;
     }
 
     public boolean receivesCallbacks() {
-        Delivery running = delivery;
+        OrderDelivery running = orderDelivery;
         return running != null && running.receivesCallbacks();
     }
 
-    public void ifRunning(Consumer<Delivery> action) {
-        Delivery running = delivery;
+    public void ifRunning(Consumer<OrderDelivery> action) {
+        OrderDelivery running = orderDelivery;
         if (running != null) {
             action.accept(running);
         }
@@ -93,13 +93,13 @@ public final class ParticipantLifecycle
         if (work != null) {
             return;
         }
-        BackgroundWork begun = new BackgroundWork(TASKS);
-        work = begun;
-        delivery = deliveries.get();
-        ifRunning(Delivery::start);
-        contact.registerBy(cluster -> ifRunning(running -> running.renewForBranch(cluster)));
-        begun.repeat("resolve branches in doubt", interval, resolver);
-        databases.schedule(begun, interval);
+        BackgroundWork scheduler = new BackgroundWork(TASKS);
+        work = scheduler;
+        orderDelivery = deliveryFactory.get();
+        ifRunning(OrderDelivery::start);
+        contact.setRenewal(cluster -> ifRunning(running -> running.renewForBranch(cluster)));
+        scheduler.repeat("resolve branches in doubt", interval, resolver);
+        databases.schedule(scheduler, interval);
     }
 
     @Override
@@ -108,8 +108,8 @@ public final class ParticipantLifecycle
             return;
         }
         if (event instanceof ContextRefreshedEvent) {
-            started.run();
-            ifRunning(Delivery::renewSoon);
+            onStarted.run();
+            ifRunning(OrderDelivery::renewAsync);
         } else if (event instanceof ContextClosedEvent) {
             closing = true;
         }
@@ -118,7 +118,7 @@ public final class ParticipantLifecycle
     @Override
     public void stop() {
         if (closing) {
-            drainBy(Delivery::drain);
+            drainWith(OrderDelivery::drain);
         } else {
             destroy();
         }
@@ -128,14 +128,14 @@ public final class ParticipantLifecycle
     public synchronized void destroy() {
         BackgroundWork running = work;
         if (running != null) {
-            drainBy(Delivery::stop);
+            drainWith(OrderDelivery::stop);
             running.close();
-            delivery = null;
+            orderDelivery = null;
             work = null;
         }
     }
 
-    private void drainBy(Consumer<Delivery> step) {
+    private void drainWith(Consumer<OrderDelivery> step) {
         databases.setDraining(true);
         try {
             ifRunning(step);

@@ -137,18 +137,18 @@ final class AcquiredLock implements TimedLock {
 
     /** Returns false if the grant need not be kept. */
     private boolean defer(TransactionWatch transaction, DeferredRelease deferred) throws InterruptedException {
-        boolean acquiredThere = origin != null
+        boolean acquiredInTransaction = origin != null
                 && origin.transaction()
                         .scope()
                         .transaction()
                         .equals(transaction.scope().transaction());
-        if (!acquiredThere) {
+        if (!acquiredInTransaction) {
             transaction.register();
         }
         if (!transaction.isOpen() && transaction.hasFinished()) {
             return false;
         }
-        boolean alreadyDeferred = acquiredThere && isReacquired();
+        boolean alreadyDeferred = acquiredInTransaction && isReacquired();
         boolean held = alreadyDeferred ? renewGrants(initialTtl) : deferred.begin();
         if (!held) {
             transaction.abort(

@@ -24,7 +24,7 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
     private final AbandonedRequests abandoned = new AbandonedRequests();
     private final Grants grants;
     private final AcquiredLock.Context context;
-    private final Map<Acquirer, TimedLock> bound = new ConcurrentHashMap<>();
+    private final Map<Acquirer, TimedLock> currentLocks = new ConcurrentHashMap<>();
 
     private record Acquirer(String name, Thread thread) {}
 
@@ -124,14 +124,14 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
 
     @Override
     public Optional<TimedLock> current(String name) {
-        return Optional.ofNullable(bound.get(new Acquirer(name, Thread.currentThread())));
+        return Optional.ofNullable(currentLocks.get(new Acquirer(name, Thread.currentThread())));
     }
 
     /** Makes the lock {@linkplain #current current} for this thread, until the result is run on any thread. */
     Runnable bind(String name, TimedLock lock) {
         Acquirer acquirer = new Acquirer(name, Thread.currentThread());
-        bound.put(acquirer, lock);
-        return () -> bound.remove(acquirer, lock);
+        currentLocks.put(acquirer, lock);
+        return () -> currentLocks.remove(acquirer, lock);
     }
 
     @Override

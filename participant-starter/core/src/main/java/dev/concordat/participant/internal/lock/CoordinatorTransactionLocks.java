@@ -22,7 +22,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 public final class CoordinatorTransactionLocks implements TransactionLocks {
 
     private static final BranchId ANY_BRANCH = new BranchId("1");
-    private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
     private final Supplier<LockClient> client;
     private final ParticipantName participant;
@@ -66,7 +66,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                         "Global transaction " + scope.transaction() + " could not acquire the lock " + locks
                                 + " within " + wait.toMillis() + " ms: " + reply.detail());
             case "transaction-aborted" -> {
-                scope.branches().setFatal(new AbortCause(reply.reason(), reply.detail()));
+                scope.branches().setGlobalRollbackOnly(new AbortCause(reply.reason(), reply.detail()));
                 throw new GlobalTransactionAbortedException(scope.transaction(), reply.reason(), reply.detail(), null);
             }
             default -> throw LockFailures.of(locks, reply);
@@ -74,13 +74,13 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
     }
 
     private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait, Duration maxTimeout) {
-        String callee = scope.branches().own().isPresent() ? participant.value() : null;
+        String callee = scope.branches().ownBranch().isPresent() ? participant.value() : null;
         try {
             return client.get()
                     .acquire(
                             scope.transaction(),
                             wait,
-                            left -> new TransactionLocksRequest(locks, left, timeout(scope, maxTimeout), null, callee));
+                            remaining -> new TransactionLocksRequest(locks, remaining, timeout(scope, maxTimeout), null, callee));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);
@@ -89,6 +89,6 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
 
     private static Duration timeout(BranchScope scope, Duration max) {
         long millis = Math.min(scope.timeLeft().toMillis(), max.toMillis());
-        return Collections.max(List.of(Duration.ofMillis(millis), SHORTEST_TIMEOUT));
+        return Collections.max(List.of(Duration.ofMillis(millis), MIN_TIMEOUT));
     }
 }

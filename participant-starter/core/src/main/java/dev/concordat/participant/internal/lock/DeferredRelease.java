@@ -18,14 +18,14 @@ final class DeferredRelease {
     private static final Duration MARGIN = Duration.ofSeconds(15);
 
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration PHASE_TWO = Duration.ofSeconds(5);
+    private static final Duration PHASE_TWO_WAIT = Duration.ofSeconds(5);
 
     private final LockName name;
     private final Grant grant;
     private final Grants grants;
     private final TransactionWatch transaction;
     private final long notBefore;
-    private Duration longestTtl;
+    private Duration maxTtl;
     private long renewedAt;
     private @Nullable Grant marker;
     private boolean finished;
@@ -38,7 +38,7 @@ final class DeferredRelease {
         this.transaction = transaction;
         this.notBefore = System.nanoTime() + delay.toNanos();
         this.renewedAt = System.nanoTime() - RENEWAL_INTERVAL.toNanos();
-        this.longestTtl = wantedTtl();
+        this.maxTtl = desiredTtl();
     }
 
     LockName name() {
@@ -97,15 +97,15 @@ final class DeferredRelease {
 
     /** Returns how long to wait for a release that is imminent, because the transaction was just decided. Thread-safe. */
     Duration expectedWait() {
-        Long at = expectedAt;
-        if (at == null) {
+        Long deadline = expectedAt;
+        if (deadline == null) {
             if (delay().toMillis() > 0 || !transaction.isDecided()) {
                 return Duration.ZERO;
             }
-            at = System.nanoTime() + PHASE_TWO.toNanos();
-            expectedAt = at;
+            deadline = System.nanoTime() + PHASE_TWO_WAIT.toNanos();
+            expectedAt = deadline;
         }
-        return Duration.ofNanos(Math.max(0, at - System.nanoTime()));
+        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
     private boolean renew() {
@@ -119,7 +119,7 @@ final class DeferredRelease {
             if (ttl().toSeconds() == 0) {
                 throw tooLong;
             }
-            longestTtl = ttl().dividedBy(2);
+            maxTtl = ttl().dividedBy(2);
             return renew();
         }
         if (marker != null) {
@@ -134,10 +134,10 @@ final class DeferredRelease {
     }
 
     private Duration ttl() {
-        return Duration.ofMillis(Math.min(wantedTtl().toMillis(), longestTtl.toMillis()));
+        return Duration.ofMillis(Math.min(desiredTtl().toMillis(), maxTtl.toMillis()));
     }
 
-    private Duration wantedTtl() {
+    private Duration desiredTtl() {
         return Collections.max(List.of(transaction.scope().timeLeft().plus(MARGIN), delay()));
     }
 

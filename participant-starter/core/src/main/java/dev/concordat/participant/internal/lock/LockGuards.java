@@ -40,7 +40,7 @@ public final class LockGuards implements ParticipantResource {
 
     private static final String NAME = "guard";
     private static final String SUFFIX = "." + ResourceTag.of(NAME);
-    private static final Duration BUDGET = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final Function<BranchKey, CoordinatorClient> coordinators;
     private final ResourceRouter orders;
@@ -80,7 +80,7 @@ public final class LockGuards implements ParticipantResource {
 
     private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {
         BranchScope.current().ifPresent(scope -> scope.branches()
-                .setFatal(new AbortCause(
+                .setGlobalRollbackOnly(new AbortCause(
                         AbortHeader.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
         return refused(guarded, AbortHeader.TOO_LARGE + ": " + detail);
     }
@@ -110,10 +110,10 @@ public final class LockGuards implements ParticipantResource {
             return CommitOutcome.retry("the coordinators did not return the outcome of the guarded branch");
         }
         // A branch that the commit lists gets an order of its own.
-        RollbackOutcome rest = outcome == Outcome.COMMIT ? RollbackOutcome.done() : rollback(guard);
-        return rest.result() == AbortResult.DONE
+        RollbackOutcome rollbackOutcome = outcome == Outcome.COMMIT ? RollbackOutcome.done() : rollback(guard);
+        return rollbackOutcome.result() == AbortResult.DONE
                 ? CommitOutcome.done()
-                : CommitOutcome.retry(String.valueOf(rest.detail()));
+                : CommitOutcome.retry(String.valueOf(rollbackOutcome.detail()));
     }
 
     private Outcome outcomeOf(BranchKey branch) {
@@ -121,7 +121,7 @@ public final class LockGuards implements ParticipantResource {
                 new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
         return coordinators
                 .apply(branch)
-                .outcomes(List.of(inquiry), BUDGET)
+                .outcomes(List.of(inquiry), REQUEST_TIMEOUT)
                 .flatMap(response -> response.outcomes().stream().findFirst())
                 .map(found -> Outcome.fromWire(found.outcome()))
                 .orElse(Outcome.PENDING);

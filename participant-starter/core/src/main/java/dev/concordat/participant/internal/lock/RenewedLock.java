@@ -17,7 +17,7 @@ import java.util.concurrent.locks.Lock;
 record RenewedLock(String name, Duration ttl, Shared shared) implements Lock {
 
     /** The longest wait of one request. A longer wait joins the queue again. */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /**
      * The state of all locks of a registry.
@@ -74,18 +74,18 @@ record RenewedLock(String name, Duration ttl, Shared shared) implements Lock {
 
     private boolean acquire(long nanos) throws InterruptedException {
         long begin = System.nanoTime();
-        long left = nanos;
+        long remaining = nanos;
         do {
             TimedLock lock = shared.locks()
-                    .tryAcquire(name, ttl, Duration.ofNanos(Math.min(left, LONGEST_WAIT.toNanos())))
+                    .tryAcquire(name, ttl, Duration.ofNanos(Math.min(remaining, MAX_WAIT.toNanos())))
                     .orElse(null);
             if (lock != null) {
                 shared.holds()
                         .put(owner(), new RenewedHold(lock, ttl, shared.locks().bind(name, lock), shared.renewals()));
                 return true;
             }
-            left = nanos - (System.nanoTime() - begin);
-        } while (left > 0);
+            remaining = nanos - (System.nanoTime() - begin);
+        } while (remaining > 0);
         return false;
     }
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** Observes the end of a global transaction, which needs neither its ownership nor a branch in it. Thread-safe. */
 final class TransactionWatch {
 
-    private static final Duration BUDGET = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Pattern TIMEOUT_LIMIT = Pattern.compile("timeout .* at most (PT[0-9.HM]*[HMS])");
 
     private final BranchScope scope;
@@ -72,15 +72,15 @@ final class TransactionWatch {
 
     /** Returns whether the transaction has finished within the time. */
     boolean awaitFinish(Duration maxWait) throws InterruptedException {
-        Optional<Grant> free = grants.acquire(completion, BUDGET, maxWait);
-        free.ifPresent(Grant::release);
-        return free.isPresent();
+        Optional<Grant> grant = grants.acquire(completion, TIMEOUT, maxWait);
+        grant.ifPresent(Grant::release);
+        return grant.isPresent();
     }
 
     /** Whether the transaction is known to be decided. */
     boolean isDecided() {
         Inquiry inquiry = new Inquiry(scope.transaction().value(), "1", null, participant.value());
-        return cluster.outcomes(List.of(inquiry), BUDGET).stream()
+        return cluster.outcomes(List.of(inquiry), TIMEOUT).stream()
                 .flatMap(response -> response.outcomes().stream())
                 .anyMatch(found -> Outcome.fromWire(found.outcome()) != Outcome.PENDING);
     }
@@ -88,7 +88,7 @@ final class TransactionWatch {
     /** Aborts the transaction, unless it has already left this scope. */
     void abort(String reason, String detail) {
         if (isOpen()) {
-            scope.branches().setFatal(new AbortCause(reason, detail));
+            scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
         }
     }
 }

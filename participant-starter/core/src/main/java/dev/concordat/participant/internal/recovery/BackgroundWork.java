@@ -30,31 +30,31 @@ public final class BackgroundWork implements AutoCloseable {
     /** Runs a task immediately, and then again {@code interval} after each run ends. */
     public void repeat(String name, Duration interval, Runnable task) {
         ScheduledFuture<?> unused = threads.scheduleWithFixedDelay(
-                () -> runOnce(name, task), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+                () -> runSafely(name, task), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task once, as soon as a thread is free. */
-    public void once(String name, Runnable task) {
-        threads.execute(() -> runOnce(name, task));
+    public void submit(String name, Runnable task) {
+        threads.execute(() -> runSafely(name, task));
     }
 
-    static void runOnce(String name, Runnable task) {
+    static void runSafely(String name, Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
             LOG.warn("A background task failed and will be retried, work={}, problem={}", name, e.toString());
             LOG.debug("A background task failed, work={}", name, e);
         } catch (Error e) {
-            tell(name, e);
+            logError(name, e);
         }
     }
 
     /** Logs an error without throwing. The executor never repeats a task that throws, even from its logging. */
-    private static void tell(String name, Error thrown) {
+    private static void logError(String name, Error thrown) {
         try {
             LOG.error("A background task failed with an unexpected error and will be retried, work={}", name, thrown);
-        } catch (Error again) {
-            thrown.addSuppressed(again);
+        } catch (Error loggingFailure) {
+            thrown.addSuppressed(loggingFailure);
         }
     }
 

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterContact {
 
     /** The tolerated clock skew between services and coordinators. */
-    private static final Duration CLOCKS = Duration.ofSeconds(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
-    private final Duration patience;
-    private final LongSupplier nanos;
+    private final Duration outageTimeout;
+    private final LongSupplier nanoClock;
     private final InstantSource clock;
     private volatile State state = new Open();
-    private volatile Runnable look = () -> {};
+    private volatile Runnable leaseRenewal = () -> {};
 
     /** No new decision is ever made for a transaction created at or before this time. */
-    private volatile Instant lostUntil = Instant.MIN;
+    private volatile Instant restoreCutoff = Instant.MIN;
 
     private sealed interface State {}
 
@@ -38,20 +38,20 @@ public final class ClusterContact {
     /** Restored coordinators accept no new transactions before {@code until}, a reading of {@code nanos}. */
     private record Closed(long until) implements State {}
 
-    private record Silent(long since) implements State {}
+    private record Unreachable(long since) implements State {}
 
     /**
      * Creates a tracker that uses the system clocks.
      *
-     * @param patience how long the coordinators may be unreachable before branches are refused; zero means no limit
+     * @param outageTimeout how long the coordinators may be unreachable before branches are refused; zero means no limit
      */
-    public ClusterContact(Duration patience) {
-        this(patience, System::nanoTime, InstantSource.system());
+    public ClusterContact(Duration outageTimeout) {
+        this(outageTimeout, System::nanoTime, InstantSource.system());
     }
 
-    ClusterContact(Duration patience, LongSupplier nanos, InstantSource clock) {
-        this.patience = patience;
-        this.nanos = nanos;
+    ClusterContact(Duration outageTimeout, LongSupplier nanoClock, InstantSource clock) {
+        this.outageTimeout = outageTimeout;
+        this.nanoClock = nanoClock;
         this.clock = clock;
     }
 
@@ -59,39 +59,39 @@ public final class ClusterContact {
      * Sets the renewal that runs before a branch begins while the coordinators are unreachable. They may be back and
      * restored from a backup, and branches begun before the next scheduled renewal would then never be decided.
      */
-    public void lookBy(Runnable renewal) {
-        look = renewal;
+    public void setRenewal(Runnable renewal) {
+        leaseRenewal = renewal;
     }
 
     /** Runs {@code registration} before the first branch begins, which may be before the application has started. */
-    public void registerFirstBy(Runnable registration) {
-        look = registration;
+    public void setInitialRegistration(Runnable registration) {
+        leaseRenewal = registration;
         state = new Unregistered();
     }
 
     /** No branch may begin until a registration succeeds. */
-    void rejected(String reason) {
+    void onRejected(String reason) {
         state = new Rejected(reason);
     }
 
     /** Records that the coordinators know this instance. */
-    void answered(Duration closedFor) {
+    void onRegistered(Duration closedFor) {
         if (isPositive(closedFor)) {
-            lostUntil = clock.instant().plus(closedFor).plus(CLOCKS);
+            restoreCutoff = clock.instant().plus(closedFor).plus(MAX_CLOCK_SKEW);
         }
-        state = isPositive(closedFor) ? new Closed(nanos.getAsLong() + closedFor.toNanos()) : new Open();
+        state = isPositive(closedFor) ? new Closed(nanoClock.getAsLong() + closedFor.toNanos()) : new Open();
     }
 
     /**
      * Records that the coordinators did not respond or did not accept this instance. A closed period after a restore
      * still runs to its end.
      */
-    void silent() {
-        State before = state;
-        boolean isClosed = before instanceof Closed closed && closed.until() - nanos.getAsLong() > 0;
-        if (!isClosed && !(before instanceof Rejected)) {
-            long since = before instanceof Silent silent ? silent.since() : nanos.getAsLong();
-            state = new Silent(since);
+    void onUnreachable() {
+        State previous = state;
+        boolean isClosed = previous instanceof Closed closed && closed.until() - nanoClock.getAsLong() > 0;
+        if (!isClosed && !(previous instanceof Rejected)) {
+            long since = previous instanceof Unreachable unreachable ? unreachable.since() : nanoClock.getAsLong();
+            state = new Unreachable(since);
         }
     }
 
@@ -101,7 +101,7 @@ public final class ClusterContact {
      */
     public @Nullable String refusal(TransactionId transaction) {
         String refusal = refusal();
-        return refusal == null && !transaction.createdAt().isAfter(lostUntil)
+        return refusal == null && !transaction.createdAt().isAfter(restoreCutoff)
                 ? "the coordinators were restored from a backup, and this transaction"
                         + " began before they resumed deciding; start a new transaction"
                 : refusal;
@@ -109,34 +109,34 @@ public final class ClusterContact {
 
     /** Returns the reason why no branch should begin now, or null if one may. */
     public @Nullable String refusal() {
-        State before = state;
-        if (!(before instanceof Open || before instanceof Closed)) {
-            look.run();
+        State previous = state;
+        if (!(previous instanceof Open || previous instanceof Closed)) {
+            leaseRenewal.run();
         }
-        return known();
+        return lastKnownRefusal();
     }
 
     /** Whether a branch may begin, according to the last known state. Sends no request, for monitoring. */
     public boolean isOpen() {
-        return known() == null;
+        return lastKnownRefusal() == null;
     }
 
-    private @Nullable String known() {
-        State now = state;
-        if (now instanceof Rejected rejected) {
+    private @Nullable String lastKnownRefusal() {
+        State current = state;
+        if (current instanceof Rejected rejected) {
             return rejected.reason();
         }
-        if (now instanceof Closed closed) {
-            Duration left = Duration.ofNanos(closed.until() - nanos.getAsLong());
-            return isPositive(left)
+        if (current instanceof Closed closed) {
+            Duration remaining = Duration.ofNanos(closed.until() - nanoClock.getAsLong());
+            return isPositive(remaining)
                     ? "the coordinators were restored from a backup and accept no new transactions for another "
-                            + (left.toSeconds() + 1) + " s"
+                            + (remaining.toSeconds() + 1) + " s"
                     : null;
         }
-        if (now instanceof Silent silent && isPositive(patience)) {
-            Duration silence = Duration.ofNanos(nanos.getAsLong() - silent.since());
-            return silence.compareTo(patience) > 0
-                    ? "no coordinator has accepted this instance's registration for " + silence.toSeconds()
+        if (current instanceof Unreachable unreachable && isPositive(outageTimeout)) {
+            Duration outage = Duration.ofNanos(nanoClock.getAsLong() - unreachable.since());
+            return outage.compareTo(outageTimeout) > 0
+                    ? "no coordinator has accepted this instance's registration for " + outage.toSeconds()
                             + " s (see the log for the cause), so prepared branches could not be finished"
                     : null;
         }

@@ -39,39 +39,39 @@ public final class ClusterRecovery {
 
     /** Creates the recovery of branches that have waited at least {@code grace}. */
     public ClusterRecovery(
-            ParticipantName self, ResourceRouter resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
+            ParticipantName participant, ResourceRouter resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
         this.clusters = clusters;
         this.resource = resource;
         this.grace = grace;
-        this.factory = cluster -> new InDoubtResolver(self, resource, cluster, phaseTwo, grace);
+        this.factory = cluster -> new InDoubtResolver(participant, resource, cluster, phaseTwo, grace);
     }
 
     /** Sets the listeners of {@link InDoubtResolver#onLate} and {@link InDoubtResolver#onFinished}, before the first round. */
-    public void listen(Consumer<Cluster> late, Consumer<Cluster> finished) {
+    public void setListeners(Consumer<Cluster> late, Consumer<Cluster> finished) {
         onLate = late;
         onFinished = finished;
     }
 
     /** Runs one round. With several clusters, each gets its own thread, so that an unreachable one delays no other. */
     public void run() {
-        List<RecoveryPlan.Waiting> found = InDoubtResolver.waiting(resource);
-        report(found);
+        List<RecoveryPlan.WaitingBranch> inDoubt = InDoubtResolver.listInDoubt(resource);
+        reportUnconfigured(inDoubt);
         for (Cluster cluster : clusters.all()) {
             Lane lane = lanes.computeIfAbsent(cluster.id(), id -> lane(cluster));
             if (!lane.busy().compareAndSet(false, true)) {
                 continue;
             }
-            if (clusters.isSeveral() && found.stream().anyMatch(branch -> cluster.owns(branch.branch()))) {
+            if (clusters.hasMultiple() && inDoubt.stream().anyMatch(branch -> cluster.owns(branch.branch()))) {
                 Thread thread = new Thread(
                         null,
-                        () -> BackgroundWork.runOnce("resolve branches in doubt", () -> run(lane, found)),
+                        () -> BackgroundWork.runSafely("resolve branches in doubt", () -> run(lane, inDoubt)),
                         "concordat-recovery-" + cluster.id(),
                         0,
                         false);
                 thread.setDaemon(true);
                 thread.start();
             } else {
-                run(lane, found);
+                run(lane, inDoubt);
             }
         }
     }
@@ -83,29 +83,29 @@ public final class ClusterRecovery {
         return new Lane(resolver, new AtomicBoolean());
     }
 
-    private static void run(Lane lane, List<RecoveryPlan.Waiting> found) {
+    private static void run(Lane lane, List<RecoveryPlan.WaitingBranch> inDoubt) {
         try {
-            lane.resolver().run(found);
+            lane.resolver().run(inDoubt);
         } finally {
             lane.busy().set(false);
         }
     }
 
     /** Young branches are skipped: while a cluster is being added, other instances prepare and finish its branches. */
-    private void report(List<RecoveryPlan.Waiting> found) {
+    private void reportUnconfigured(List<RecoveryPlan.WaitingBranch> inDoubt) {
         Map<String, Long> counts = new TreeMap<>();
-        for (RecoveryPlan.Waiting waiting : found) {
-            String cluster = waiting.branch().cluster();
+        for (RecoveryPlan.WaitingBranch waitingBranch : inDoubt) {
+            String cluster = waitingBranch.branch().cluster();
             if (cluster != null
-                    && !clusters.knows(waiting.branch())
-                    && waiting.age().compareTo(grace) >= 0
+                    && !clusters.containsOwnerOf(waitingBranch.branch())
+                    && waitingBranch.age().compareTo(grace) >= 0
                     && counts.merge(cluster, 1L, Long::sum) == 1
                     && !unconfigured.containsKey(cluster)) {
                 LOG.error(
                         "Branches are prepared for a coordinator cluster that this service does not use. They keep their locks until"
                                 + " an instance that uses it finishes them, cluster={}, first={}, remedy={}",
                         cluster,
-                        waiting.branch(),
+                        waitingBranch.branch(),
                         "set concordat.coordinator.clusters." + cluster + ".urls, with draining=true");
             }
         }

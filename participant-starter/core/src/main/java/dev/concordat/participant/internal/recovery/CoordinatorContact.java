@@ -13,36 +13,36 @@ public final class CoordinatorContact {
 
     private static final String DEFAULT = "";
 
-    private final Duration patience;
+    private final Duration outageTimeout;
     private final Map<String, ClusterContact> contacts = new ConcurrentHashMap<>();
     private volatile @Nullable Consumer<OwningCluster> renewal;
 
     /**
      * Creates a tracker that admits branches until a renewal shows otherwise.
      *
-     * @param patience how long a cluster may be unreachable before its branches are refused; zero means no limit
+     * @param outageTimeout how long a cluster may be unreachable before its branches are refused; zero means no limit
      */
-    public CoordinatorContact(Duration patience) {
-        this.patience = patience;
+    public CoordinatorContact(Duration outageTimeout) {
+        this.outageTimeout = outageTimeout;
     }
 
     /**
      * Sets the renewal that runs before the first branch of a cluster, which may be before the application has started, and
      * before each branch while that cluster is unreachable.
      */
-    public void registerBy(Consumer<OwningCluster> registration) {
+    public void setRenewal(Consumer<OwningCluster> registration) {
         renewal = registration;
     }
 
     public ClusterContact of(OwningCluster cluster) {
         String key = cluster.isDefault() ? DEFAULT : cluster.id();
-        ClusterContact known = contacts.get(key);
-        return known != null ? known : contacts.computeIfAbsent(key, unused -> create(cluster));
+        ClusterContact existing = contacts.get(key);
+        return existing != null ? existing : contacts.computeIfAbsent(key, unused -> create(cluster));
     }
 
     private ClusterContact create(OwningCluster cluster) {
-        ClusterContact contact = new ClusterContact(patience);
-        contact.registerFirstBy(() -> {
+        ClusterContact contact = new ClusterContact(outageTimeout);
+        contact.setInitialRegistration(() -> {
             Consumer<OwningCluster> current = renewal;
             if (current != null) {
                 current.accept(cluster);

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.recovery;
 
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
-import dev.concordat.participant.internal.branch.WaitingSince;
+import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -22,15 +22,15 @@ import org.slf4j.LoggerFactory;
 public final class InDoubtResolver {
 
     private static final Logger LOG = LoggerFactory.getLogger(InDoubtResolver.class);
-    private static final Duration LATE = Duration.ofMillis(250);
-    private static final Duration BUDGET = Duration.ofSeconds(5);
+    private static final Duration LATE_THRESHOLD = Duration.ofMillis(250);
+    private static final Duration INQUIRY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ParticipantName self;
+    private final ParticipantName participant;
     private final ResourceRouter resource;
     private final Cluster cluster;
     private final PhaseTwo phaseTwo;
-    private final RecoveryPlan.Bounds bounds;
-    private final WaitingSince since = new WaitingSince();
+    private final RecoveryPlan.Limits limits;
+    private final InDoubtAges waitingSince = new InDoubtAges();
     private Runnable onFinished = () -> {};
     private Runnable onLate = () -> {};
 
@@ -39,12 +39,12 @@ public final class InDoubtResolver {
      * their order.
      */
     public InDoubtResolver(
-            ParticipantName self, ResourceRouter resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
-        this.self = self;
+            ParticipantName participant, ResourceRouter resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
+        this.participant = participant;
         this.resource = resource;
         this.cluster = cluster;
         this.phaseTwo = phaseTwo;
-        this.bounds = new RecoveryPlan.Bounds(grace, Limits.MAX_INQUIRIES);
+        this.limits = new RecoveryPlan.Limits(grace, Limits.MAX_INQUIRIES);
     }
 
     /** Sets a listener that runs when a branch was finished by inquiry, because its order had not arrived. */
@@ -59,57 +59,57 @@ public final class InDoubtResolver {
 
     /** Runs one round over all in-doubt branches. */
     public void run() {
-        run(waiting(resource));
+        run(listInDoubt(resource));
     }
 
-    static List<RecoveryPlan.Waiting> waiting(ResourceRouter resource) {
+    static List<RecoveryPlan.WaitingBranch> listInDoubt(ResourceRouter resource) {
         return resource.inDoubt().stream()
-                .map(branch -> new RecoveryPlan.Waiting(branch.branch(), branch.age(), branch.timeout()))
+                .map(branch -> new RecoveryPlan.WaitingBranch(branch.branch(), branch.age(), branch.timeout()))
                 .toList();
     }
 
     /** Runs one round over this cluster's branches among those found. */
-    void run(List<RecoveryPlan.Waiting> found) {
+    void run(List<RecoveryPlan.WaitingBranch> inDoubt) {
         if (!cluster.isConfirmed()) {
             return;
         }
-        if (found.stream()
+        if (inDoubt.stream()
                 .anyMatch(
-                        branch -> cluster.owns(branch.branch()) && branch.age().compareTo(LATE) > 0)) {
+                        branch -> cluster.owns(branch.branch()) && branch.age().compareTo(LATE_THRESHOLD) > 0)) {
             onLate.run();
         }
-        RecoveryPlan plan = new RecoveryPlan(self, cluster.owner(true), found, since, System.nanoTime(), bounds);
+        RecoveryPlan plan = new RecoveryPlan(participant, cluster.asOwner(true), inDoubt, waitingSince, System.nanoTime(), limits);
         Step step = plan.start();
-        while (!(step instanceof Step.Over)) {
+        while (!(step instanceof Step.Done)) {
             step = next(plan, step);
         }
     }
 
     private Step next(RecoveryPlan plan, Step step) {
-        if (step instanceof Step.Ask ask) {
-            return ask(plan, ask);
+        if (step instanceof Step.Inquire inquiry) {
+            return inquire(plan, inquiry);
         }
-        if (step instanceof Step.CarryOut ordered) {
-            return carryOut(plan, ordered);
+        if (step instanceof Step.Execute execution) {
+            return execute(plan, execution);
         }
         throw new IllegalStateException("no such step: " + step);
     }
 
-    private Step ask(RecoveryPlan plan, Step.Ask ask) {
-        Optional<OutcomesResponse> response = cluster.client().outcomes(ask.inquiries(), BUDGET);
+    private Step inquire(RecoveryPlan plan, Step.Inquire inquiry) {
+        Optional<OutcomesResponse> response = cluster.client().outcomes(inquiry.inquiries(), INQUIRY_TIMEOUT);
         if (response.isEmpty()) {
             LOG.debug(
                     "No coordinator responded to the inquiry about branches in doubt, count={}",
-                    ask.inquiries().size());
-            return plan.unanswered();
+                    inquiry.inquiries().size());
+            return plan.onNoResponse();
         }
-        return plan.answered(response.get().outcomes());
+        return plan.onResponse(response.get().outcomes());
     }
 
-    private Step carryOut(RecoveryPlan plan, Step.CarryOut ordered) {
-        LOG.info("Finishing branches in doubt, order={}, branches={}", ordered.order(), ordered.branches());
-        phaseTwo.carryOut(ordered.order(), ordered.branches());
+    private Step execute(RecoveryPlan plan, Step.Execute execution) {
+        LOG.info("Finishing branches in doubt, order={}, branches={}", execution.order(), execution.branches());
+        phaseTwo.execute(execution.order(), execution.branches());
         onFinished.run();
-        return plan.carriedOut();
+        return plan.onExecuted();
     }
 }

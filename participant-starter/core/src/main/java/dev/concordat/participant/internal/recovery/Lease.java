@@ -26,11 +26,11 @@ public final class Lease {
      * The request timeout per name, and so the time that a branch may have to wait before it begins. Coordinators that
      * have just been restored are slow at first, and a branch that begins before they respond would never be decided.
      */
-    private static final Duration BUDGET = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-    static final Duration JUST_NOW = Duration.ofMillis(100);
+    static final Duration MIN_RENEWAL_INTERVAL = Duration.ofMillis(100);
 
-    private static final String NO_WAY =
+    private static final String NO_DELIVERY_MESSAGE =
             "the coordinators do not support polling (feature level 5), and this application has no web server for callbacks. Its branches are finished by inquiry, seconds late. Upgrade all coordinators";
 
     private final CoordinatorClient coordinators;
@@ -39,14 +39,14 @@ public final class Lease {
     private final ParticipantName participant;
     private final List<String> names;
     private final Terms terms;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     /** Not a monitor, which pins virtual threads before Java 24: many may queue here while no coordinator responds. */
-    private final ReentrantLock renewing = new ReentrantLock();
+    private final ReentrantLock renewalLock = new ReentrantLock();
 
-    private boolean left;
+    private boolean closed;
     private boolean registered;
     private boolean attempted;
-    private long last;
+    private long lastAttemptAt;
     private volatile Status status = new Status(Kind.UNREACHABLE, null, null);
 
     /** Supplies this instance's registration request, which changes while the application starts. */
@@ -93,7 +93,7 @@ public final class Lease {
         this(coordinators, contact, cluster, participant, names, terms, System::nanoTime);
     }
 
-    /** {@code nanos} is a monotonic clock. */
+    /** {@code nanoClock} is a monotonic clock. */
     Lease(
             CoordinatorClient coordinators,
             ClusterContact contact,
@@ -101,15 +101,15 @@ public final class Lease {
             ParticipantName participant,
             List<String> names,
             Terms terms,
-            LongSupplier nanos) {
+            LongSupplier nanoClock) {
         this.coordinators = coordinators;
         this.contact = contact;
         this.cluster = cluster;
         this.participant = participant;
         this.names = List.copyOf(names);
         this.terms = terms;
-        this.nanos = nanos;
-        this.last = nanos.getAsLong();
+        this.nanoClock = nanoClock;
+        this.lastAttemptAt = nanoClock.getAsLong();
     }
 
     public Status status() {
@@ -118,20 +118,20 @@ public final class Lease {
 
     /** Registers the instance, or renews its lease. */
     public void renew() {
-        renewing.lock();
+        renewalLock.lock();
         try {
-            if (!left) {
+            if (!closed) {
                 register();
             }
         } finally {
-            renewing.unlock();
+            renewalLock.unlock();
         }
     }
 
     /** Renews now, unless that was just done, or a renewal in progress takes longer than a branch may wait. */
-    public void look() {
+    public void renewIfStale() {
         try {
-            if (!renewing.tryLock(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!renewalLock.tryLock(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -139,18 +139,18 @@ public final class Lease {
             return;
         }
         try {
-            if (!left && (!attempted || nanos.getAsLong() - last > JUST_NOW.toNanos())) {
+            if (!closed && (!attempted || nanoClock.getAsLong() - lastAttemptAt > MIN_RENEWAL_INTERVAL.toNanos())) {
                 register();
             }
         } finally {
-            renewing.unlock();
+            renewalLock.unlock();
         }
     }
 
     private void register() {
         LeaseRequest request = terms.request();
         if (request == null) {
-            contact.answered(Duration.ZERO);
+            contact.onRegistered(Duration.ZERO);
             return;
         }
         LeaseReply reply = send(request);
@@ -161,31 +161,31 @@ public final class Lease {
             reply = send(new LeaseRequest(url, request.ttl()));
         }
         attempted = true;
-        last = nanos.getAsLong();
+        lastAttemptAt = nanoClock.getAsLong();
         if (reply.kind() == Kind.UNSUPPORTED && url == null) {
             // The coordinators are reachable and respond to inquiries, so branches may begin.
-            contact.answered(Duration.ZERO);
+            contact.onRegistered(Duration.ZERO);
             update(new Status(
-                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED, null, terms.mayGetUrl() ? null : NO_WAY));
+                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED, null, terms.mayGetUrl() ? null : NO_DELIVERY_MESSAGE));
             return;
         }
         if (reply.problem() == null) {
-            contact.answered(reply.closedFor());
+            contact.onRegistered(reply.closedFor());
         } else if (reply.kind() == Kind.CONFLICT) {
-            contact.rejected(reply.problem());
+            contact.onRejected(reply.problem());
             // Under its earlier lease, the instance would go on receiving orders for branches that it cannot find.
             deregister();
         } else {
-            contact.silent();
+            contact.onUnreachable();
         }
         update(new Status(reply.kind(), url, reply.problem()));
     }
 
     /** Returns the first failure, or else the reply for the last name. */
     private LeaseReply send(LeaseRequest request) {
-        LeaseReply reply = coordinators.renew(cluster, participant, names.get(0), request, BUDGET);
+        LeaseReply reply = coordinators.renew(cluster, participant, names.get(0), request, REQUEST_TIMEOUT);
         for (int i = 1; i < names.size() && reply.problem() == null; i++) {
-            reply = coordinators.renew(cluster, participant, names.get(i), request, BUDGET);
+            reply = coordinators.renew(cluster, participant, names.get(i), request, REQUEST_TIMEOUT);
         }
         return reply;
     }
@@ -193,42 +193,42 @@ public final class Lease {
     private void deregister() {
         if (registered) {
             registered = false;
-            Duration budget = status.isRegistered() ? BUDGET : JUST_NOW.multipliedBy(3);
-            names.forEach(name -> coordinators.leave(participant, name, budget));
+            Duration timeout = status.isRegistered() ? REQUEST_TIMEOUT : MIN_RENEWAL_INTERVAL.multipliedBy(3);
+            names.forEach(name -> coordinators.deregister(participant, name, timeout));
         }
     }
 
-    private void update(Status now) {
+    private void update(Status current) {
         // A rejected renewal means that the coordinators do not accept this instance; an outage leaves its lease in
         // place.
-        registered = now.isRegistered() || (registered && now.kind() == Kind.UNREACHABLE);
-        Status before = status;
-        status = now;
-        if (now.isRegistered() && now.kind() != before.kind()) {
+        registered = current.isRegistered() || (registered && current.kind() == Kind.UNREACHABLE);
+        Status previous = status;
+        status = current;
+        if (current.isRegistered() && current.kind() != previous.kind()) {
             LOG.info(
                     "Registered with the coordinators, participant={}, instance={}, delivery={}, url={}, cluster={}",
                     participant,
                     names.get(0),
-                    now.kind() == Kind.POLLING ? "polling" : "callbacks",
-                    now.url(),
+                    current.kind() == Kind.POLLING ? "polling" : "callbacks",
+                    current.url(),
                     cluster);
-        } else if (now.problem() != null && (before.problem() == null || now.kind() != before.kind())) {
+        } else if (current.problem() != null && (previous.problem() == null || current.kind() != previous.kind())) {
             LOG.warn(
                     "Could not register with the coordinators, retrying, participant={}, cluster={}, problem={}",
                     participant,
                     cluster,
-                    now.problem());
+                    current.problem());
         }
     }
 
     /** Deregisters, if the instance is registered, and ends the renewals. */
-    public void end() {
-        renewing.lock();
+    public void close() {
+        renewalLock.lock();
         try {
             deregister();
-            left = true;
+            closed = true;
         } finally {
-            renewing.unlock();
+            renewalLock.unlock();
         }
     }
 }

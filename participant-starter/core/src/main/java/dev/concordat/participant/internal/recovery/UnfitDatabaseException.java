@@ -22,7 +22,7 @@ public class UnfitDatabaseException extends RuntimeException {
     }
 
     /** Returns a copy whose findings name one of several DataSources. */
-    public UnfitDatabaseException of(String dataSource) {
+    public UnfitDatabaseException forDataSource(String dataSource) {
         return new UnfitDatabaseException(findings.stream()
                 .map(
                         finding -> new Diagnosis(

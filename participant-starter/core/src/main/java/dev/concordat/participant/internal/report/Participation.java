@@ -6,25 +6,25 @@ package dev.concordat.participant.internal.report;
  * @param kind the kind of bean, such as {@code RestClient}
  * @param name the bean name
  * @param status whether it participates
- * @param because a short reason
+ * @param reason a short reason
  */
-public record Participation(String kind, String name, Status status, String because) {
+public record Participation(String kind, String name, Status status, String reason) {
 
     /** Whether a bean participates, as far as that is known. */
     public enum Status {
-        TAKES_PART("participates"),
-        TAKES_NO_PART("does not participate"),
+        PARTICIPATING("participates"),
+        NOT_PARTICIPATING("does not participate"),
         EXCLUDED("excluded"),
         UNKNOWN("unknown");
 
-        private final String words;
+        private final String label;
 
-        Status(String words) {
-            this.words = words;
+        Status(String label) {
+            this.label = label;
         }
 
-        String words() {
-            return words;
+        String label() {
+            return label;
         }
     }
 

@@ -24,19 +24,19 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
         LOG.info("Concordat started, version={}", BuildVersion.current());
-        sources.orderedStream().forEach(ParticipationReport::tell);
+        sources.orderedStream().forEach(ParticipationReport::log);
     }
 
     /** The report must never fail the startup; an inspected bean may be a mock. */
-    private static void tell(Participation.Source source) {
+    private static void log(Participation.Source source) {
         try {
             source.all()
-                    .forEach(one -> LOG.info(
+                    .forEach(participation -> LOG.info(
                             "Participation in global transactions, kind={}, bean={}, status={}, reason={}",
-                            one.kind(),
-                            one.name(),
-                            one.status().words(),
-                            one.because()));
+                            participation.kind(),
+                            participation.name(),
+                            participation.status().label(),
+                            participation.reason()));
         } catch (RuntimeException | LinkageError e) {
             LOG.debug("Could not determine which beans participate in global transactions, source={}", source, e);
         }

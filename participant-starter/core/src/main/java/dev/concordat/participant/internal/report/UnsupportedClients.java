@@ -13,37 +13,37 @@ import org.springframework.util.ClassUtils;
  */
 public final class UnsupportedClients implements Participation.Source {
 
-    private static final String AT_ONCE =
+    private static final String IMMEDIATE_WRITES =
             "its writes take effect immediately and stay when a global transaction aborts";
-    private static final String ALONE =
+    private static final String NO_PROPAGATION =
             "its calls do not propagate the global transaction, so their effects stay when it aborts";
 
     private final ListableBeanFactory beans;
-    private final Map<String, String> because;
+    private final Map<String, String> reasons;
 
     public UnsupportedClients(ListableBeanFactory beans) {
-        this(beans, known());
+        this(beans, defaultReasons());
     }
 
-    /** {@code because} maps each type name to the reason why it does not participate. */
-    public UnsupportedClients(ListableBeanFactory beans, Map<String, String> because) {
+    /** {@code reasons} maps each type name to the reason why it does not participate. */
+    public UnsupportedClients(ListableBeanFactory beans, Map<String, String> reasons) {
         this.beans = beans;
-        this.because = because;
+        this.reasons = reasons;
     }
 
-    private static Map<String, String> known() {
-        Map<String, String> known = new LinkedHashMap<>();
-        known.put("io.r2dbc.spi.ConnectionFactory", AT_ONCE + "; use JDBC or JPA in global transactions");
-        known.put("com.mongodb.client.MongoClient", AT_ONCE);
-        known.put("org.springframework.data.redis.connection.RedisConnectionFactory", AT_ONCE);
-        known.put("io.grpc.Channel", ALONE);
-        known.put("okhttp3.OkHttpClient", ALONE);
-        return known;
+    private static Map<String, String> defaultReasons() {
+        Map<String, String> defaults = new LinkedHashMap<>();
+        defaults.put("io.r2dbc.spi.ConnectionFactory", IMMEDIATE_WRITES + "; use JDBC or JPA in global transactions");
+        defaults.put("com.mongodb.client.MongoClient", IMMEDIATE_WRITES);
+        defaults.put("org.springframework.data.redis.connection.RedisConnectionFactory", IMMEDIATE_WRITES);
+        defaults.put("io.grpc.Channel", NO_PROPAGATION);
+        defaults.put("okhttp3.OkHttpClient", NO_PROPAGATION);
+        return defaults;
     }
 
     @Override
     public Iterable<Participation> all() {
-        return because.entrySet().stream()
+        return reasons.entrySet().stream()
                 .flatMap(entry -> ofType(entry.getKey(), entry.getValue()))
                 .toList();
     }
@@ -55,6 +55,6 @@ public final class UnsupportedClients implements Participation.Source {
         }
         Class<?> type = ClassUtils.resolveClassName(name, loader);
         return Arrays.stream(beans.getBeanNamesForType(type, false, false))
-                .map(bean -> new Participation(type.getSimpleName(), bean, Participation.Status.TAKES_NO_PART, reason));
+                .map(bean -> new Participation(type.getSimpleName(), bean, Participation.Status.NOT_PARTICIPATING, reason));
     }
 }

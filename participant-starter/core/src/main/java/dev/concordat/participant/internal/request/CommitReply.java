@@ -9,12 +9,12 @@ public sealed interface CommitReply {
     /**
      * The decision to commit is durable.
      *
-     * @param carriedOut whether every participant has committed, so that subsequent reads see the changes
+     * @param completed whether every participant has committed, so that subsequent reads see the changes
      */
-    record Committed(boolean carriedOut) implements CommitReply {
+    record Committed(boolean completed) implements CommitReply {
         @Override
         public String toString() {
-            return carriedOut ? "committed" : "committed, not yet confirmed by all participants";
+            return completed ? "committed" : "committed, not yet confirmed by all participants";
         }
     }
 
@@ -58,17 +58,17 @@ public sealed interface CommitReply {
         }
     }
 
-    /** Converts a request's result into a decision; {@code understood} parses a coordinator's response. */
-    static CommitReply of(RequestResult reply, Function<RequestResult.Answered, DecisionAnswer> understood) {
-        if (reply instanceof RequestResult.Answered answered) {
-            return understood.apply(answered).read();
+    /** Converts a request's result into a decision; {@code parser} parses a coordinator's response. */
+    static CommitReply of(RequestResult result, Function<RequestResult.Responded, DecisionResponse> parser) {
+        if (result instanceof RequestResult.Responded response) {
+            return parser.apply(response).toReply();
         }
-        if (reply instanceof RequestResult.NotDelivered notDelivered) {
+        if (result instanceof RequestResult.NotDelivered notDelivered) {
             return new NothingDecided(notDelivered.detail());
         }
-        if (reply instanceof RequestResult.Lost lost) {
+        if (result instanceof RequestResult.Lost lost) {
             return new Unknown(lost.detail());
         }
-        throw new IllegalArgumentException("no such result: " + reply);
+        throw new IllegalArgumentException("no such result: " + result);
     }
 }

@@ -14,15 +14,15 @@ public final class HedgeBudget {
     /** The cost of one hedge, in unhedged responses. */
     private static final int COST = 10;
 
-    private final AtomicInteger answers = new AtomicInteger(BURST * COST);
+    private final AtomicInteger tokens = new AtomicInteger(BURST * COST);
 
     /** Credits a response that arrived without hedging. */
-    public void earn() {
-        answers.updateAndGet(saved -> Math.min(BURST * COST, saved + 1));
+    public void credit() {
+        tokens.updateAndGet(available -> Math.min(BURST * COST, available + 1));
     }
 
     /** Tries to pay for one hedge; returns whether the request may also be sent to another node. */
-    public boolean spend() {
-        return answers.getAndUpdate(saved -> saved < COST ? saved : saved - COST) >= COST;
+    public boolean tryAcquire() {
+        return tokens.getAndUpdate(available -> available < COST ? available : available - COST) >= COST;
     }
 }

@@ -23,102 +23,102 @@ public final class RequestPlan {
     /**
      * No attempt starts with less time left: it would time out, and turn a definite refusal into an unknown outcome.
      */
-    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
+    private static final Duration MIN_ATTEMPT_TIME = Duration.ofMillis(250);
 
     /**
      * Extra wait beyond an attempt's timeout. An attempt whose response never ends does not report a timeout itself.
      */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    private final RequestTimeouts patience;
+    private final RequestTimeouts timeouts;
     private final HedgeBudget hedges;
     private final RandomGenerator random;
-    private final Preference preference;
-    private final int first;
-    private final long end;
-    private final long deadline;
-    private int asked;
-    private int running;
-    private boolean lost;
+    private final NodePreference nodePreference;
+    private final int firstNode;
+    private final long expiresAt;
+    private final long deliveryDeadline;
+    private int attempts;
+    private int inFlight;
+    private boolean responseLost;
     private boolean hedged;
 
     /**
      * The shortest back-off that the nodes of this round have requested, in milliseconds, capped at the maximum pause.
      */
-    private long away = MAX_PAUSE_MILLIS;
+    private long retryAfterMillis = MAX_PAUSE_MILLIS;
 
     private String detail = "no attempt was made";
 
     /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Send the request to this node, then call {@link RequestPlan#asked}. */
-        record Ask(int node, Duration timeout) implements Step {}
+        /** Send the request to this node, then call {@link RequestPlan#attempts}. */
+        record Send(int node, Duration timeout) implements Step {}
 
-        /** Wait this long for a response, then call {@link RequestPlan#ended} or {@link RequestPlan#silence}. */
+        /** Wait this long for a response, then call {@link RequestPlan#onResult} or {@link RequestPlan#onTimeout}. */
         record Await(long nanos) implements Step {}
 
-        /** Back off for this long, then call {@link RequestPlan#rested}. */
-        record Rest(long millis) implements Step {}
+        /** Back off for this long, then call {@link RequestPlan#onBackoffElapsed}. */
+        record Backoff(long millis) implements Step {}
 
         /** Final step: return this result, and cancel the attempts that are still in flight. */
-        record End(RequestResult reply) implements Step {}
+        record Done(RequestResult result) implements Step {}
     }
 
     /** Selects the node that later requests try first. */
-    public interface Preference {
+    public interface NodePreference {
 
         /** Prefers {@code to} instead of {@code from}; has no effect if another request has already changed it. */
         void prefer(int from, int to);
     }
 
     /**
-     * Creates the plan for a request that begins at node {@code first}.
+     * Creates the plan for a request that begins at node {@code firstNode}.
      *
-     * @param end clock reading at which the request times out
+     * @param expiresAt clock reading at which the request times out
      */
     public RequestPlan(
-            RequestTimeouts patience,
+            RequestTimeouts timeouts,
             HedgeBudget hedges,
             RandomGenerator random,
-            Preference preference,
-            int first,
-            long end) {
-        this(patience, hedges, random, preference, first, end, end);
+            NodePreference nodePreference,
+            int firstNode,
+            long expiresAt) {
+        this(timeouts, hedges, random, nodePreference, firstNode, expiresAt, expiresAt);
     }
 
     /**
      * Creates the plan for a request that is useless unless a node accepts it by a deadline. It ends as soon as no node
      * can do so, and the caller learns this immediately. After a lost response the request may have been accepted, so
-     * attempts continue until {@code end}.
+     * attempts continue until {@code expiresAt}.
      *
-     * @param deadline clock reading after which a request that was never delivered need not be sent; not after {@code
+     * @param deliveryDeadline clock reading after which a request that was never delivered need not be sent; not after {@code
      *     end}
      */
     public RequestPlan(
-            RequestTimeouts patience,
+            RequestTimeouts timeouts,
             HedgeBudget hedges,
             RandomGenerator random,
-            Preference preference,
-            int first,
-            long end,
-            long deadline) {
-        this.patience = patience;
+            NodePreference nodePreference,
+            int firstNode,
+            long expiresAt,
+            long deliveryDeadline) {
+        this.timeouts = timeouts;
         this.hedges = hedges;
         this.random = random;
-        this.preference = preference;
-        this.first = first;
-        this.end = end;
-        this.deadline = deadline;
+        this.nodePreference = nodePreference;
+        this.firstNode = firstNode;
+        this.expiresAt = expiresAt;
+        this.deliveryDeadline = deliveryDeadline;
     }
 
     /** Returns the first step. */
     public Step begin(long now) {
-        return ask(now);
+        return send(now);
     }
 
     /** Continues after the request was sent to the node. */
-    public Step asked(long now) {
+    public Step onSent(long now) {
         return await(now);
     }
 
@@ -126,97 +126,97 @@ public final class RequestPlan {
      * Continues after the wait ended without a response. Only one hedge runs at a time, because two nodes are enough to
      * get past an unresponsive one.
      */
-    public Step silence(long now) {
+    public Step onTimeout(long now) {
         if (hedged) {
-            lost = true;
+            responseLost = true;
             detail = "no response in time";
             return giveUp();
         }
         hedged = true;
-        return patience.nodes() > 1 && isTimeForAnother(now) && hedges.spend() ? ask(now) : await(now);
+        return timeouts.nodes() > 1 && hasTimeForAttempt(now) && hedges.tryAcquire() ? send(now) : await(now);
     }
 
     /** Continues with the result of an attempt. */
-    public Step ended(int node, RequestResult reply, long now) {
-        if (reply instanceof RequestResult.Answered answer && isFinal(answer)) {
-            if (asked == 1) {
-                hedges.earn();
+    public Step onResult(int node, RequestResult result, long now) {
+        if (result instanceof RequestResult.Responded response && isFinal(response)) {
+            if (attempts == 1) {
+                hedges.credit();
             }
-            preference.prefer(first, node);
-            return new Step.End(reply);
+            nodePreference.prefer(firstNode, node);
+            return new Step.Done(result);
         }
-        running--;
-        lost |= reply instanceof RequestResult.Lost;
-        detail = reply instanceof RequestResult.NotDelivered refused ? refused.detail() : reply.toString();
-        away = Math.min(
-                away,
-                reply instanceof RequestResult.NotDelivered refused
-                        ? refused.away().toMillis()
+        inFlight--;
+        responseLost |= result instanceof RequestResult.Lost;
+        detail = result instanceof RequestResult.NotDelivered refused ? refused.detail() : result.toString();
+        retryAfterMillis = Math.min(
+                retryAfterMillis,
+                result instanceof RequestResult.NotDelivered refused
+                        ? refused.retryAfter().toMillis()
                         : 0);
-        int nodes = patience.nodes();
-        preference.prefer(node, (node + 1) % nodes);
-        if (running > 0) {
+        int nodes = timeouts.nodes();
+        nodePreference.prefer(node, (node + 1) % nodes);
+        if (inFlight > 0) {
             return await(now);
         }
-        return asked % nodes == 0 ? rest(asked / nodes - 1, now) : another(now);
+        return attempts % nodes == 0 ? backOff(attempts / nodes - 1, now) : retry(now);
     }
 
     /** Continues after the back-off. */
-    public Step rested(long now) {
-        return another(now);
+    public Step onBackoffElapsed(long now) {
+        return retry(now);
     }
 
-    private Step ask(long now) {
-        int node = (first + asked) % patience.nodes();
-        Duration left = Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), end - now));
-        Duration timeout = left.compareTo(patience.requestTimeout()) < 0 ? left : patience.requestTimeout();
-        running++;
-        asked++;
-        return new Step.Ask(node, timeout);
+    private Step send(long now) {
+        int node = (firstNode + attempts) % timeouts.nodes();
+        Duration remaining = Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), expiresAt - now));
+        Duration timeout = remaining.compareTo(timeouts.requestTimeout()) < 0 ? remaining : timeouts.requestTimeout();
+        inFlight++;
+        attempts++;
+        return new Step.Send(node, timeout);
     }
 
     private Step await(long now) {
         // Wait slightly beyond the attempt's own timeout to receive its error, but never long beyond the end.
-        long untilOver = patience.requestTimeout().plus(GRACE).toNanos();
-        long wanted = hedged ? untilOver : patience.hedgeAfter().toNanos();
-        return new Step.Await(Math.min(wanted, Math.max(0, end + GRACE.toNanos() - now)));
+        long attemptNanos = timeouts.requestTimeout().plus(GRACE).toNanos();
+        long waitNanos = hedged ? attemptNanos : timeouts.hedgeAfter().toNanos();
+        return new Step.Await(Math.min(waitNanos, Math.max(0, expiresAt + GRACE.toNanos() - now)));
     }
 
-    private Step another(long now) {
-        if (left(now) < SHORTEST_ATTEMPT.toNanos()) {
+    private Step retry(long now) {
+        if (remainingNanos(now) < MIN_ATTEMPT_TIME.toNanos()) {
             return giveUp();
         }
         hedged = false;
-        return ask(now);
+        return send(now);
     }
 
     /** Backs off after each round: exponentially with jitter, and for at least the time that the nodes requested. */
-    private Step rest(int round, long now) {
+    private Step backOff(int round, long now) {
         long millis = Math.min(MAX_PAUSE_MILLIS, 20L << Math.min(round, 6));
         // Clients that were rejected at the same time must not retry at the same time.
-        long spread = away == 0 ? 0 : random.nextLong(away);
-        long pause = away + spread + random.nextLong(millis / 2, millis + 1);
-        away = MAX_PAUSE_MILLIS;
-        return TimeUnit.NANOSECONDS.toMillis(left(now)) < pause + SHORTEST_ATTEMPT.toMillis()
+        long jitter = retryAfterMillis == 0 ? 0 : random.nextLong(retryAfterMillis);
+        long pause = retryAfterMillis + jitter + random.nextLong(millis / 2, millis + 1);
+        retryAfterMillis = MAX_PAUSE_MILLIS;
+        return TimeUnit.NANOSECONDS.toMillis(remainingNanos(now)) < pause + MIN_ATTEMPT_TIME.toMillis()
                 ? giveUp()
-                : new Step.Rest(pause);
+                : new Step.Backoff(pause);
     }
 
     /** Returns the nanoseconds left for another attempt when none is in flight. */
-    private long left(long now) {
-        return (lost ? end : deadline) - now;
+    private long remainingNanos(long now) {
+        return (responseLost ? expiresAt : deliveryDeadline) - now;
     }
 
     private Step giveUp() {
-        return new Step.End(lost ? new RequestResult.Lost(detail) : new RequestResult.NotDelivered(detail));
+        return new Step.Done(responseLost ? new RequestResult.Lost(detail) : new RequestResult.NotDelivered(detail));
     }
 
     /** A node with a wrong clock may reject a request that another node, tried earlier, is still deciding. */
-    private boolean isFinal(RequestResult.Answered answer) {
-        return answer.settles() || (!lost && running == 1);
+    private boolean isFinal(RequestResult.Responded response) {
+        return response.isConclusive() || (!responseLost && inFlight == 1);
     }
 
-    private boolean isTimeForAnother(long now) {
-        return end - now >= SHORTEST_ATTEMPT.toNanos();
+    private boolean hasTimeForAttempt(long now) {
+        return expiresAt - now >= MIN_ATTEMPT_TIME.toNanos();
     }
 }

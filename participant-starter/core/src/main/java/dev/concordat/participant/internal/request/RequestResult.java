@@ -7,13 +7,13 @@ import java.time.Duration;
 public sealed interface RequestResult {
 
     /** A node returned a definitive response: it was neither overloaded nor without a leader. */
-    record Answered(int status, String body) implements RequestResult {
+    record Responded(int status, String body) implements RequestResult {
 
         /**
          * Whether the response reports the decision, regardless of which request caused it. Any other response concerns
          * one attempt on one node, and proves nothing about the same request on another node.
          */
-        public boolean settles() {
+        public boolean isConclusive() {
             return (status >= 200 && status < 300) || status == 409;
         }
 
@@ -27,9 +27,9 @@ public sealed interface RequestResult {
      * Every attempt is known to have decided nothing: the connection was refused, or the rejection guarantees it.
      *
      * @param detail human-readable explanation
-     * @param away the back-off that the node requested; zero if it requested none
+     * @param retryAfter the back-off that the node requested; zero if it requested none
      */
-    record NotDelivered(String detail, Duration away) implements RequestResult {
+    record NotDelivered(String detail, Duration retryAfter) implements RequestResult {
 
         /** Creates a result without a requested back-off. */
         public NotDelivered(String detail) {
@@ -57,10 +57,10 @@ public sealed interface RequestResult {
      *
      * @param status the HTTP status
      * @param type the problem type; empty if the response is not a problem
-     * @param from the sender of the response, for messages
+     * @param sender the sender of the response, for messages
      */
-    static RequestResult of(int status, String type, String body, String from) {
-        return of(status, type, body, from, Duration.ZERO);
+    static RequestResult of(int status, String type, String body, String sender) {
+        return of(status, type, body, sender, Duration.ZERO);
     }
 
     /**
@@ -68,22 +68,22 @@ public sealed interface RequestResult {
      *
      * @param retryAfter zero if the node requested none
      */
-    static RequestResult of(int status, String type, String body, String from, Duration retryAfter) {
+    static RequestResult of(int status, String type, String body, String sender, Duration retryAfter) {
         if (status < 300) {
-            return new Answered(status, body);
+            return new Responded(status, body);
         }
-        String said = from + " returned " + status;
-        if (!isOfACoordinator(type)) {
-            return new Lost(said + ", but not with a coordinator's problem details");
+        String description = sender + " returned " + status;
+        if (!isCoordinatorProblem(type)) {
+            return new Lost(description + ", but not with a coordinator's problem details");
         }
-        if ((status == 503 || status == 429) && promises(type)) {
-            return new NotDelivered(said, isBusy(type) ? retryAfter : Duration.ZERO);
+        if ((status == 503 || status == 429) && guaranteesNoDecision(type)) {
+            return new NotDelivered(description, isBusy(type) ? retryAfter : Duration.ZERO);
         }
-        return status < 500 && status != 429 ? new Answered(status, body) : new Lost(said);
+        return status < 500 && status != 429 ? new Responded(status, body) : new Lost(description);
     }
 
     /** Whether the problem type is one that the wire contract defines. */
-    static boolean isOfACoordinator(String type) {
+    static boolean isCoordinatorProblem(String type) {
         return !ProblemType.slugOf(type).isEmpty();
     }
 
@@ -97,7 +97,7 @@ public sealed interface RequestResult {
     }
 
     /** With these problems a coordinator promises that nothing was decided by this call (contract.md 2). */
-    private static boolean promises(String type) {
+    private static boolean guaranteesNoDecision(String type) {
         return switch (ProblemType.slugOf(type)) {
             case "unavailable", "overloaded", "rate-limited", "history-unavailable" -> true;
             default -> false;

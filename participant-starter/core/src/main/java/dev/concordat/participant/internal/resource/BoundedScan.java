@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundedScan {
 
-    private static final Duration LIMIT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ParticipantResource resource;
     private final Executor thread =
@@ -28,7 +28,7 @@ final class BoundedScan {
                 scanner.setDaemon(true);
                 return scanner;
             });
-    private @Nullable CompletableFuture<List<PreparedBranch>> unread;
+    private @Nullable CompletableFuture<List<PreparedBranch>> pendingScan;
 
     BoundedScan(ParticipantResource resource) {
         this.resource = resource;
@@ -37,15 +37,15 @@ final class BoundedScan {
     /** A scan that exceeds the limit continues, and a later call returns its result. */
     synchronized List<PreparedBranch> inDoubt() {
         CompletableFuture<List<PreparedBranch>> scan =
-                unread == null ? CompletableFuture.supplyAsync(resource::inDoubt, thread) : unread;
-        unread = null;
+                pendingScan == null ? CompletableFuture.supplyAsync(resource::inDoubt, thread) : pendingScan;
+        pendingScan = null;
         try {
-            return scan.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return scan.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IllegalStateException("the scan failed", e);
         } catch (TimeoutException e) {
-            unread = scan;
-            throw new IllegalStateException("the scan is still running after " + LIMIT, e);
+            pendingScan = scan;
+            throw new IllegalStateException("the scan is still running after " + TIMEOUT, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

@@ -40,7 +40,7 @@ public record BranchResourceAdapter(BranchResource target) implements DefaultRes
     }
 
     @Override
-    public void disown(BranchKey branch) {
+    public void rollBackIfHeld(BranchKey branch) {
         target.disown(branch);
     }
 
@@ -51,7 +51,7 @@ public record BranchResourceAdapter(BranchResource target) implements DefaultRes
                 .toList();
     }
 
-    private static OrderResult result(BranchAnswer answer) {
-        return new OrderResult(answer.result(), answer.detail());
+    private static OrderResult result(BranchAnswer response) {
+        return new OrderResult(response.result(), response.detail());
     }
 }

@@ -14,12 +14,12 @@ public record BranchResourceView(Supplier<ResourceRouter> target) implements Bra
 
     @Override
     public BranchAnswer carryOut(Order order, BranchKey branch) {
-        return answer(target.get().carryOut(order, branch));
+        return toBranchAnswer(target.get().carryOut(order, branch));
     }
 
     @Override
     public BranchAnswer withdraw(BranchKey branch) {
-        return answer(target.get().withdraw(branch));
+        return toBranchAnswer(target.get().withdraw(branch));
     }
 
     @Override
@@ -39,7 +39,7 @@ public record BranchResourceView(Supplier<ResourceRouter> target) implements Bra
                 .toList();
     }
 
-    private static BranchAnswer answer(OrderResult result) {
+    private static BranchAnswer toBranchAnswer(OrderResult result) {
         return new BranchAnswer(result.result(), result.detail());
     }
 }

@@ -25,5 +25,5 @@ public interface DefaultResource extends LanedResource {
     }
 
     /** Rolls back the branch if this instance holds it open, because another instance was asked to prepare it. */
-    default void disown(BranchKey branch) {}
+    default void rollBackIfHeld(BranchKey branch) {}
 }

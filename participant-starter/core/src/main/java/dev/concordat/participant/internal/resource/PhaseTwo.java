@@ -37,25 +37,25 @@ public final class PhaseTwo implements AutoCloseable {
     private static final int MAX_WAITING = 4_096;
 
     private final ResourceRouter resource;
-    private final Duration patience;
-    private final int size;
+    private final Duration defaultTimeout;
+    private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
-    private final AtomicInteger number = new AtomicInteger();
+    private final AtomicInteger threadCounter = new AtomicInteger();
 
     /**
-     * Creates an executor with {@code size} threads per lane of the resource, which returns within {@code patience}.
+     * Creates an executor with {@code threadsPerLane} threads per lane of the resource, which returns within {@code defaultTimeout}.
      */
-    public PhaseTwo(ResourceRouter resource, int size, Duration patience) {
+    public PhaseTwo(ResourceRouter resource, int threadsPerLane, Duration defaultTimeout) {
         this.resource = resource;
-        this.size = size;
-        this.patience = patience;
+        this.threadsPerLane = threadsPerLane;
+        this.defaultTimeout = defaultTimeout;
     }
 
     /** Creates the pool of one lane, so that an unreachable database blocks only that lane's threads. */
-    private ThreadPoolExecutor threads(String lane) {
+    private ThreadPoolExecutor createPool(String lane) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "concordat-phase-two-" + number.incrementAndGet());
+                threadsPerLane, threadsPerLane, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
+                    Thread thread = new Thread(task, "concordat-phase-two-" + threadCounter.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
@@ -64,20 +64,20 @@ public final class PhaseTwo implements AutoCloseable {
     }
 
     /** Executes the order and returns a result per branch, except for votes that could not be determined. */
-    public Map<BranchKey, OrderResult> carryOut(Order order, Collection<BranchKey> branches) {
-        return carryOut(order, branches, patience);
+    public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches) {
+        return execute(order, branches, defaultTimeout);
     }
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
-    public Map<BranchKey, OrderResult> carryOut(Order order, Collection<BranchKey> branches, Duration within) {
-        return run(order, branches, branch -> resource.carryOut(order, branch), within);
+    public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches, Duration timeout) {
+        return run(order, branches, branch -> resource.carryOut(order, branch), timeout);
     }
 
     /**
-     * As {@link #carryOut}, for an order meant for another instance whose address this instance now has. Any branch
+     * As {@link #execute}, for an order meant for another instance whose address this instance now has. Any branch
      * that this instance holds open under the same key is different work, and is rolled back.
      */
-    public Map<BranchKey, OrderResult> carryOutForAnother(Order order, Collection<BranchKey> branches) {
+    public Map<BranchKey, OrderResult> executeForOtherInstance(Order order, Collection<BranchKey> branches) {
         return run(
                 order,
                 branches,
@@ -85,49 +85,49 @@ public final class PhaseTwo implements AutoCloseable {
                     resource.disown(branch);
                     return resource.carryOut(order, branch);
                 },
-                patience);
+                defaultTimeout);
     }
 
     /** Rolls back branches that a failed call prepared here, and returns those that are definitely rolled back. */
     public Set<BranchKey> withdraw(Collection<BranchKey> branches) {
-        Set<BranchKey> gone = new LinkedHashSet<>();
-        run(Order.ABORT, branches, resource::withdraw, patience).forEach((branch, answer) -> {
-            if (answer.result() == AbortResult.DONE) {
-                gone.add(branch);
+        Set<BranchKey> rolledBack = new LinkedHashSet<>();
+        run(Order.ABORT, branches, resource::withdraw, defaultTimeout).forEach((branch, result) -> {
+            if (result.result() == AbortResult.DONE) {
+                rolledBack.add(branch);
             }
         });
-        return gone;
+        return rolledBack;
     }
 
     private Map<BranchKey, OrderResult> run(
-            Order order, Collection<BranchKey> branches, Function<BranchKey, OrderResult> work, Duration within) {
+            Order order, Collection<BranchKey> branches, Function<BranchKey, OrderResult> work, Duration timeout) {
         Map<BranchKey, FutureTask<OrderResult>> tasks = new LinkedHashMap<>();
-        List<FutureTask<OrderResult>> refused = new ArrayList<>();
+        List<FutureTask<OrderResult>> rejected = new ArrayList<>();
         for (BranchKey branch : branches) {
             tasks.computeIfAbsent(branch, key -> {
                 FutureTask<OrderResult> task = new FutureTask<>(() -> work.apply(key));
                 try {
-                    lanes.computeIfAbsent(resource.lane(key), this::threads).execute(task);
+                    lanes.computeIfAbsent(resource.lane(key), this::createPool).execute(task);
                 } catch (RejectedExecutionException e) {
-                    refused.add(task);
+                    rejected.add(task);
                 }
                 return task;
             });
         }
-        refused.forEach(task -> task.cancel(false));
-        long end = System.nanoTime() + within.toNanos();
-        Map<BranchKey, OrderResult> answers = new LinkedHashMap<>();
+        rejected.forEach(task -> task.cancel(false));
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Map<BranchKey, OrderResult> results = new LinkedHashMap<>();
         tasks.forEach(
-                (branch, task) -> answer(order, branch, task, end).ifPresent(answer -> answers.put(branch, answer)));
-        return answers;
+                (branch, task) -> awaitResult(order, branch, task, deadline).ifPresent(result -> results.put(branch, result)));
+        return results;
     }
 
-    private static Optional<OrderResult> answer(Order order, BranchKey branch, FutureTask<OrderResult> task, long end) {
+    private static Optional<OrderResult> awaitResult(Order order, BranchKey branch, FutureTask<OrderResult> task, long deadline) {
         if (task.isCancelled()) {
-            return later(order, "too many branches are waiting");
+            return retryLater(order, "too many branches are waiting");
         }
         try {
-            return Optional.of(task.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS));
+            return Optional.of(task.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {
             LOG.warn(
                     "Could not execute a commit or rollback, which will be"
@@ -136,16 +136,16 @@ public final class PhaseTwo implements AutoCloseable {
                     branch.transaction(),
                     branch.branch(),
                     e.getCause());
-            return later(order, String.valueOf(e.getCause()));
+            return retryLater(order, String.valueOf(e.getCause()));
         } catch (TimeoutException e) {
-            return later(order, "not finished in time");
+            return retryLater(order, "not finished in time");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return later(order, "shutting down");
+            return retryLater(order, "shutting down");
         }
     }
 
-    private static Optional<OrderResult> later(Order order, String detail) {
+    private static Optional<OrderResult> retryLater(Order order, String detail) {
         return switch (order) {
             case PREPARE -> Optional.empty();
             case COMMIT -> Optional.of(new OrderResult(CommitResult.RETRY, detail));

@@ -21,7 +21,7 @@ public final class ResourceRegistry {
     private final Supplier<Collection<ParticipantResource>> beans;
     private final StoredKeys keys;
     private final Map<String, ParticipantResource> declared = new ConcurrentHashMap<>();
-    private final Map<String, ParticipantResource> named = new ConcurrentHashMap<>();
+    private final Map<String, ParticipantResource> byName = new ConcurrentHashMap<>();
     private volatile Function<String, Optional<ParticipantResource>> fallback = name -> Optional.empty();
 
     /**
@@ -72,7 +72,7 @@ public final class ResourceRegistry {
                             + resource.getClass().getName() + ".",
                     "Give each ParticipantResource its own name, because the name routes the outcomes of its branches.");
         }
-        named.putIfAbsent(name, StoredKeys.appliesTo(resource) ? new KeyedResource(resource, keys) : resource);
+        byName.putIfAbsent(name, StoredKeys.appliesTo(resource) ? new KeyedResource(resource, keys) : resource);
     }
 
     /** Sets the lookup for names that no resource has, such as the former name of one. */
@@ -82,15 +82,15 @@ public final class ResourceRegistry {
 
     /** Whether there is a resource of this name. A branch may begin before all beans have been created. */
     public boolean contains(String name) {
-        if (!named.containsKey(name)) {
+        if (!byName.containsKey(name)) {
             discover();
         }
-        return named.containsKey(name);
+        return byName.containsKey(name);
     }
 
     /** Whether there is any resource other than the default one. */
     public boolean hasNamed() {
-        return !named.isEmpty();
+        return !byName.isEmpty();
     }
 
     /** Returns the resource that the branch's id refers to; empty if this instance does not have it. */
@@ -98,7 +98,7 @@ public final class ResourceRegistry {
         Optional<String> name = ResourceTag.nameIn(branch.branch());
         return name.isEmpty()
                 ? Optional.of(defaultResource)
-                : name.map(named::get).or(() -> name.flatMap(fallback));
+                : name.map(byName::get).or(() -> name.flatMap(fallback));
     }
 
     /** Returns the resource of all branches whose id names no other. */
@@ -107,7 +107,7 @@ public final class ResourceRegistry {
     }
 
     List<ParticipantResource> all() {
-        return Stream.concat(Stream.of(defaultResource), named.values().stream())
+        return Stream.concat(Stream.of(defaultResource), byName.values().stream())
                 .toList();
     }
 }

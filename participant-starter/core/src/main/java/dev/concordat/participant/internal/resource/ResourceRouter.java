@@ -58,19 +58,19 @@ public class ResourceRouter {
     private OrderResult route(Order order, BranchKey branch) {
         ParticipantResource resource = resources.of(branch).orElse(null);
         if (resource == null) {
-            return missing(order, branch);
+            return missingResourceResult(order, branch);
         }
         return switch (order) {
             case PREPARE -> {
                 VoteOutcome vote = resource.vote(branch);
                 yield new OrderResult(vote.vote(), vote.detail());
             }
-            case COMMIT -> committed(branch, resource.commit(branch));
-            case ABORT -> rolledBack(branch, resource.rollback(branch));
+            case COMMIT -> afterCommit(branch, resource.commit(branch));
+            case ABORT -> afterRollback(branch, resource.rollback(branch));
         };
     }
 
-    private static OrderResult missing(Order order, BranchKey branch) {
+    private static OrderResult missingResourceResult(Order order, BranchKey branch) {
         String reason = "this instance has no resource named '"
                 + ResourceTag.nameIn(branch.branch()).orElse("") + "'; start an instance that has it";
         return switch (order) {
@@ -80,14 +80,14 @@ public class ResourceRouter {
         };
     }
 
-    private OrderResult committed(BranchKey branch, CommitOutcome outcome) {
+    private OrderResult afterCommit(BranchKey branch, CommitOutcome outcome) {
         if (outcome.result() == CommitResult.DONE) {
             notifyListeners(branch, true);
         }
         return new OrderResult(outcome.result(), outcome.detail());
     }
 
-    private OrderResult rolledBack(BranchKey branch, RollbackOutcome outcome) {
+    private OrderResult afterRollback(BranchKey branch, RollbackOutcome outcome) {
         if (outcome.result() == AbortResult.DONE) {
             notifyListeners(branch, false);
         }
@@ -123,12 +123,12 @@ public class ResourceRouter {
     public OrderResult withdraw(BranchKey branch) {
         return ResourceTag.nameIn(branch.branch()).isPresent()
                 ? route(Order.ABORT, branch)
-                : rolledBack(branch, resources.defaultResource().withdraw(branch));
+                : afterRollback(branch, resources.defaultResource().withdraw(branch));
     }
 
-    /** See {@link DefaultResource#disown}. */
+    /** See {@link DefaultResource#rollBackIfHeld}. */
     public void disown(BranchKey branch) {
-        resources.defaultResource().disown(branch);
+        resources.defaultResource().rollBackIfHeld(branch);
     }
 
     /** Lists the branches of all reachable resources, and fails only if none is reachable. */

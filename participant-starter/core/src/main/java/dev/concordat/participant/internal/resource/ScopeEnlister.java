@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.resource;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
@@ -50,13 +50,13 @@ public final class ScopeEnlister implements Enlister {
         try {
             admit(scope, resource);
         } catch (BranchRefusedException refused) {
-            scope.branches().refused();
-            scope.branches().rolledBack(LocalWorks.of(operation));
+            scope.branches().recordRefusal();
+            scope.branches().recordRollback(LocalWorkResolver.of(operation));
             throw refused;
         }
         BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
         return Optional.of(new ScopeEnlistment(
-                scope, branch, LocalWorks.of(operation), !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
+                scope, branch, LocalWorkResolver.of(operation), !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
     }
 
     private void admit(BranchScope scope, ParticipantResource resource) {

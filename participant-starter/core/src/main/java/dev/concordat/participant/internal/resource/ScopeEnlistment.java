@@ -15,11 +15,11 @@ final class ScopeEnlistment implements Enlistment {
     private final BranchScope scope;
     private final BranchId branch;
     private final LocalWork work;
-    private final boolean namesCluster;
+    private final boolean includesCluster;
     private boolean ended;
 
-    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work, boolean namesCluster) {
-        this.namesCluster = namesCluster;
+    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work, boolean includesCluster) {
+        this.includesCluster = includesCluster;
         this.scope = scope;
         this.branch = branch;
         this.work = work;
@@ -31,12 +31,12 @@ final class ScopeEnlistment implements Enlistment {
     }
 
     private BranchKey key(BranchId id) {
-        return namesCluster ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
+        return includesCluster ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
     }
 
     @Override
     public Optional<BranchKey> call() {
-        return scope.branches().own().map(this::key);
+        return scope.branches().ownBranch().map(this::key);
     }
 
     @Override
@@ -47,26 +47,26 @@ final class ScopeEnlistment implements Enlistment {
     @Override
     public void prepared() {
         end();
-        scope.branches().voted(branch, Vote.PREPARED, work, "");
+        scope.branches().recordVote(branch, Vote.PREPARED, work, "");
     }
 
     @Override
     public void readOnly() {
         end();
-        scope.branches().voted(branch, Vote.READ_ONLY, work, "");
+        scope.branches().recordVote(branch, Vote.READ_ONLY, work, "");
     }
 
     @Override
     public void rolledBack() {
         end();
-        scope.branches().rolledBack(branch, work);
+        scope.branches().recordRollback(branch, work);
     }
 
     @Override
     public void close() {
         if (!ended) {
             end();
-            scope.branches().abandoned(branch, work);
+            scope.branches().recordAbandoned(branch, work);
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
 
-    private static final Duration BUDGET = Duration.ofSeconds(2);
+    private static final Duration INQUIRY_TIMEOUT = Duration.ofSeconds(2);
 
     /** Whether the resource stores keys. The databases and TCC store the cluster id separately, and guards store nothing. */
     static boolean appliesTo(ParticipantResource resource) {
@@ -32,23 +32,23 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
     }
 
     static BranchKey stored(BranchKey key, String defaultCluster) {
-        return key.cluster() != null || defaultCluster.equals(ClusterIds.STANDARD) ? key : in(defaultCluster, key);
+        return key.cluster() != null || defaultCluster.equals(ClusterIds.STANDARD) ? key : withCluster(defaultCluster, key);
     }
 
     BranchKey stored(BranchKey key) {
-        return omitsDefault ? key : named(key);
+        return omitsDefault ? key : withDefaultCluster(key);
     }
 
     /** Returns the form that an instance with another version or configuration may have stored. */
     BranchKey alternative(BranchKey key) {
-        return stored(key).cluster() == null ? named(key) : in(null, key);
+        return stored(key).cluster() == null ? withDefaultCluster(key) : withCluster(null, key);
     }
 
-    private BranchKey named(BranchKey key) {
+    private BranchKey withDefaultCluster(BranchKey key) {
         return stored(key, clusters.get().defaultCluster().id());
     }
 
-    private static BranchKey in(@Nullable String cluster, BranchKey key) {
+    private static BranchKey withCluster(@Nullable String cluster, BranchKey key) {
         return new BranchKey(key.transaction(), key.branch(), cluster);
     }
 
@@ -57,10 +57,10 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
         Clusters all = clusters.get();
         String defaultId = all.defaultCluster().id();
         if (stored.cluster() != null || defaultId.equals(ClusterIds.STANDARD)) {
-            return Optional.of(defaultId.equals(stored.cluster()) ? in(null, stored) : stored);
+            return Optional.of(defaultId.equals(stored.cluster()) ? withCluster(null, stored) : stored);
         }
         return ownerOfUnnamed(stored, all)
-                .map(cluster -> cluster.owner(true).key(stored.transaction(), stored.branch()));
+                .map(cluster -> cluster.asOwner(true).key(stored.transaction(), stored.branch()));
     }
 
     /**
@@ -68,15 +68,15 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
      * commit. These inquiries decide nothing.
      */
     private static Optional<Cluster> ownerOfUnnamed(BranchKey key, Clusters all) {
-        Cluster likely = all.find(ClusterIds.STANDARD).orElse(all.defaultCluster());
+        Cluster likelyOwner = all.find(ClusterIds.STANDARD).orElse(all.defaultCluster());
         List<Inquiry> inquiry =
                 List.of(new Inquiry(key.transaction().value(), key.branch().value(), null, null));
         for (Cluster other : all.all()) {
-            if (other.equals(likely)) {
+            if (other.equals(likelyOwner)) {
                 continue;
             }
             Optional<OutcomesResponse> response =
-                    other.isConfirmed() ? other.client().outcomes(inquiry, BUDGET) : Optional.empty();
+                    other.isConfirmed() ? other.client().outcomes(inquiry, INQUIRY_TIMEOUT) : Optional.empty();
             if (response.isEmpty()) {
                 return Optional.empty();
             }
@@ -85,6 +85,6 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
                 return Optional.of(other);
             }
         }
-        return Optional.of(likely);
+        return Optional.of(likelyOwner);
     }
 }

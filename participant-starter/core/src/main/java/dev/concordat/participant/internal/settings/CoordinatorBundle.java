@@ -25,7 +25,7 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
     private CoordinatorBundle(SslBundles bundles, String name) {
         this.name = name;
         this.context = bundles.getBundle(name).createSslContext();
-        bundles.addBundleUpdateHandler(name, this::changed);
+        bundles.addBundleUpdateHandler(name, this::onBundleUpdate);
     }
 
     /**
@@ -40,12 +40,12 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
     /** Loads the bundle that another property names. */
     public static CoordinatorBundle open(@Nullable SslBundles bundles, String name, String property) {
         if (bundles == null) {
-            throw unknown(property, name);
+            throw unknownBundle(property, name);
         }
         try {
             return new CoordinatorBundle(bundles, name);
         } catch (NoSuchSslBundleException e) {
-            throw unknown(property, name);
+            throw unknownBundle(property, name);
         } catch (IllegalStateException e) {
             throw new InvalidSettingException(
                     property + " is '" + name + "', which cannot be read: " + e.getMessage() + ".",
@@ -53,13 +53,13 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
         }
     }
 
-    private static InvalidSettingException unknown(String property, String name) {
+    private static InvalidSettingException unknownBundle(String property, String name) {
         return new InvalidSettingException(
                 property + " is '" + name + "', but there is no SSL bundle of that name.",
                 "Define it under spring.ssl.bundle.pem." + name + ", or use the name of an existing bundle.");
     }
 
-    private void changed(SslBundle bundle) {
+    private void onBundleUpdate(SslBundle bundle) {
         try {
             context = bundle.createSslContext();
             LOG.info("Reloaded the SSL bundle for connections to the coordinators, bundle={}", name);

@@ -22,44 +22,44 @@ import org.springframework.core.env.Environment;
 public final class OwnAddress {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
-    private static final String CALLBACKS = "/concordat";
+    private static final String CALLBACK_PATH = "/concordat";
     private static final String LOOPBACK = "127.0.0.1";
-    private static final Set<String> EVERY_INTERFACE = Set.of("", "0.0.0.0", "::", "[::]");
+    private static final Set<String> WILDCARD_ADDRESSES = Set.of("", "0.0.0.0", "::", "[::]");
 
     private OwnAddress() {}
 
     /**
      * Returns the URL; null if none is set and there is no web server.
      *
-     * @param set value of {@code concordat.participant.url}; without a path it gets the context path
+     * @param configured value of {@code concordat.participant.url}; without a path it gets the context path
      * @param defaultHost used if neither that nor {@code server.address} names a host
      */
-    public static @Nullable String of(@Nullable URI set, Environment environment, Supplier<String> defaultHost) {
-        String contextPath = withoutSlashes(Binder.get(environment)
+    public static @Nullable String of(@Nullable URI configured, Environment environment, Supplier<String> defaultHost) {
+        String contextPath = stripTrailingSlashes(Binder.get(environment)
                 .bind("server.servlet.context-path", String.class)
                 .orElse("")
                 .strip());
-        if (set != null) {
-            String url = withoutSlashes(set.toString());
-            String path = withoutSlashes(Objects.requireNonNullElse(set.getRawPath(), ""));
+        if (configured != null) {
+            String url = stripTrailingSlashes(configured.toString());
+            String path = stripTrailingSlashes(Objects.requireNonNullElse(configured.getRawPath(), ""));
             if (path.isEmpty()) {
-                return url + contextPath + CALLBACKS;
+                return url + contextPath + CALLBACK_PATH;
             }
-            return path.equals(contextPath + CALLBACKS) ? url : url + CALLBACKS;
+            return path.equals(contextPath + CALLBACK_PATH) ? url : url + CALLBACK_PATH;
         }
         String port = environment.getProperty("local.server.port");
         if (port == null) {
             return null;
         }
-        String bound = environment.getProperty("server.address", "").strip();
-        String host = EVERY_INTERFACE.contains(bound) ? defaultHost.get() : bound;
-        return (speaksTls(environment) ? "https" : "http") + "://"
+        String bindAddress = environment.getProperty("server.address", "").strip();
+        String host = WILDCARD_ADDRESSES.contains(bindAddress) ? defaultHost.get() : bindAddress;
+        return (isTlsEnabled(environment) ? "https" : "http") + "://"
                 + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port + contextPath
-                + CALLBACKS;
+                + CALLBACK_PATH;
     }
 
     /** Returns the local address that routes to the first coordinator on another machine, or else loopback. Sends no packet. */
-    public static String hostTowards(List<URI> coordinators) {
+    public static String localHostFor(List<URI> coordinators) {
         for (URI coordinator : coordinators) {
             try (DatagramSocket route = new DatagramSocket()) {
                 InetAddress remote = InetAddress.getByName(coordinator.getHost());
@@ -77,12 +77,12 @@ public final class OwnAddress {
         return LOOPBACK;
     }
 
-    private static String withoutSlashes(String text) {
+    private static String stripTrailingSlashes(String text) {
         return text.replaceFirst("/+$", "");
     }
 
     /** As in Spring Boot, any {@code server.ssl} property enables TLS unless {@code enabled} is false. */
-    private static boolean speaksTls(Environment environment) {
+    private static boolean isTlsEnabled(Environment environment) {
         return Binder.get(environment)
                 .bind("server.ssl", Bindable.mapOf(String.class, Object.class))
                 .map(ssl -> !"false".equalsIgnoreCase(String.valueOf(ssl.get("enabled"))))

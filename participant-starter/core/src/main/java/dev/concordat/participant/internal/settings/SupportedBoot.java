@@ -52,12 +52,12 @@ final class SupportedBoot implements ApplicationContextInitializer<ConfigurableA
                             + BOOT_3_STARTER + ", or Spring Boot 4.0 to 4.2 with dev.concordat:" + BOOT_4_STARTER + ".",
                     "Change the Spring Boot version in the application's build.");
         }
-        String right = major == 3 ? BOOT_3_STARTER : BOOT_4_STARTER;
-        String wrong = major == 3 ? BOOT_4_STARTER : BOOT_3_STARTER;
-        if (!starters.equals(List.of(right))) {
+        String requiredStarter = major == 3 ? BOOT_3_STARTER : BOOT_4_STARTER;
+        String otherStarter = major == 3 ? BOOT_4_STARTER : BOOT_3_STARTER;
+        if (!starters.equals(List.of(requiredStarter))) {
             throw new InvalidSettingException(
-                    "Spring Boot " + boot + " needs dev.concordat:" + right
-                            + (starters.contains(wrong) ? " instead of " + wrong : "") + ".",
+                    "Spring Boot " + boot + " needs dev.concordat:" + requiredStarter
+                            + (starters.contains(otherStarter) ? " instead of " + otherStarter : "") + ".",
                     "Make it the only Concordat starter among the application's dependencies.");
         }
         if (major == 4 && minor > NEWEST_TESTED_MINOR) {

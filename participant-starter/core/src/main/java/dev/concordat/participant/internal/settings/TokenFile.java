@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.settings;
 
 import dev.concordat.protocol.internal.ReloadingFile;
-import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.UserInput;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class TokenFile implements Supplier<List<String>> {
 
     /** Allows an old token and its successor during a rotation, with some headroom. */
-    static final int MOST = 16;
+    static final int MAX_TOKENS = 16;
 
     private static final int MAX_BYTES = 16 * 1024;
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
@@ -27,12 +27,12 @@ public final class TokenFile implements Supplier<List<String>> {
 
     private final ReloadingFile<List<String>> tokens;
 
-    private TokenFile(Path file, int most, LongSupplier nanos) {
+    private TokenFile(Path file, int maxTokens, LongSupplier nanoClock) {
         this.tokens = new ReloadingFile<>(
                 file,
                 MAX_BYTES,
-                text -> parse(text, most),
-                nanos,
+                text -> parse(text, maxTokens),
+                nanoClock,
                 () -> {},
                 problem -> LOG.warn(
                         "Could not reload a token file, keeping the previous tokens, file={}, problem={}",
@@ -46,23 +46,23 @@ public final class TokenFile implements Supplier<List<String>> {
      * @param token the value of the token property
      * @param file the file that contains the token instead
      */
-    public static @Nullable Supplier<String> shown(@Nullable String token, @Nullable String file) {
-        return shown("concordat.coordinator.token", token, file);
+    public static @Nullable Supplier<String> clientToken(@Nullable String token, @Nullable String file) {
+        return clientToken("concordat.coordinator.token", token, file);
     }
 
-    /** Like {@link #shown(String, String)}, for the token property of another cluster. */
-    public static @Nullable Supplier<String> shown(String property, @Nullable String token, @Nullable String file) {
-        Supplier<List<String>> one = of(property, token, file, 1);
-        return one == null ? null : () -> one.get().get(0);
+    /** Like {@link #clientToken(String, String)}, for the token property of another cluster. */
+    public static @Nullable Supplier<String> clientToken(String property, @Nullable String token, @Nullable String file) {
+        Supplier<List<String>> source = of(property, token, file, 1);
+        return source == null ? null : () -> source.get().get(0);
     }
 
     /** Returns the tokens of which a callback must carry one; null if callbacks need no token. */
-    public static @Nullable Supplier<List<String>> taken(@Nullable String token, @Nullable String file) {
-        return of("concordat.participant.token", token, file, MOST);
+    public static @Nullable Supplier<List<String>> acceptedTokens(@Nullable String token, @Nullable String file) {
+        return of("concordat.participant.token", token, file, MAX_TOKENS);
     }
 
     private static @Nullable Supplier<List<String>> of(
-            String property, @Nullable String token, @Nullable String file, int most) {
+            String property, @Nullable String token, @Nullable String file, int maxTokens) {
         if (file == null) {
             return token == null ? null : () -> List.of(token);
         }
@@ -70,16 +70,16 @@ public final class TokenFile implements Supplier<List<String>> {
             throw new InvalidSettingException(
                     property + "-file and " + property + " are both set.", "Remove one of them.");
         }
-        return open(property + "-file", Path.of(file), most, System::nanoTime);
+        return open(property + "-file", Path.of(file), maxTokens, System::nanoTime);
     }
 
-    static TokenFile open(String property, Path file, int most, LongSupplier nanos) {
+    static TokenFile open(String property, Path file, int maxTokens, LongSupplier nanoClock) {
         try {
-            return new TokenFile(file, most, nanos);
+            return new TokenFile(file, maxTokens, nanoClock);
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(
                     property + " is '" + file + "', which cannot be used: " + e.getMessage() + ".",
-                    most == 1
+                    maxTokens == 1
                             ? "Write the token into that file, and nothing else."
                             : "Write each valid token on its own line, and nothing else.");
         }
@@ -90,19 +90,19 @@ public final class TokenFile implements Supplier<List<String>> {
         return tokens.get();
     }
 
-    private static List<String> parse(String text, int most) {
-        List<String> words = text.lines()
-                .map(TypedText::trim)
+    private static List<String> parse(String text, int maxTokens) {
+        List<String> lines = text.lines()
+                .map(UserInput::trim)
                 .filter(line -> !line.isEmpty())
                 .toList();
-        if (words.isEmpty()
-                || words.size() > most
-                || !words.stream().allMatch(word -> TOKEN.matcher(word).matches())) {
+        if (lines.isEmpty()
+                || lines.size() > maxTokens
+                || !lines.stream().allMatch(word -> TOKEN.matcher(word).matches())) {
             throw new IllegalArgumentException(
-                    most == 1
+                    maxTokens == 1
                             ? "it does not contain exactly one word of ASCII characters"
-                            : "it does not contain 1 to " + most + " words of ASCII characters, one per line");
+                            : "it does not contain 1 to " + maxTokens + " words of ASCII characters, one per line");
         }
-        return words;
+        return lines;
     }
 }

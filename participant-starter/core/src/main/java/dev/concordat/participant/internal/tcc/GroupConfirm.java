@@ -25,59 +25,59 @@ import org.springframework.dao.DataAccessException;
 final class GroupConfirm {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupConfirm.class);
-    private static final int MAX_KNOWN = 10_000;
-    private static final Duration KNOWN_FOR = Duration.ofMinutes(1);
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration CACHE_TTL = Duration.ofMinutes(1);
 
     private final Function<List<BranchKey>, Set<BranchKey>> batch;
-    private final Duration patience;
-    private final ExpiringCache<BranchKey, String> names = new ExpiringCache<>(MAX_KNOWN, KNOWN_FOR, System::nanoTime);
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
-    private final ReentrantLock running = new ReentrantLock();
+    private final Duration timeout;
+    private final ExpiringCache<BranchKey, String> methodNames = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
+    private final Queue<PendingConfirm> waiting = new ConcurrentLinkedQueue<>();
+    private final ReentrantLock batchLock = new ReentrantLock();
 
-    private record Waiting(BranchKey branch, CompletableFuture<Boolean> closed) {}
+    private record PendingConfirm(BranchKey branch, CompletableFuture<Boolean> closed) {}
 
     /**
      * Creates an instance that knows no tries.
      *
      * @param batch confirms records durably, and returns the keys of those that it has closed
-     * @param patience how long a branch waits for an earlier batch, whose connection may be dead
+     * @param timeout how long a branch waits for an earlier batch, whose connection may be dead
      */
-    GroupConfirm(Function<List<BranchKey>, Set<BranchKey>> batch, Duration patience) {
-        this.patience = patience;
+    GroupConfirm(Function<List<BranchKey>, Set<BranchKey>> batch, Duration timeout) {
+        this.timeout = timeout;
         this.batch = batch;
     }
 
     /** Notes a committed try of a method without a confirm handler. */
-    void tried(BranchKey branch, String method) {
-        names.put(branch, method);
+    void recordTry(BranchKey branch, String method) {
+        methodNames.put(branch, method);
     }
 
     /** Returns the name of the branch's method if this call has confirmed it. Each branch gets one attempt. */
     Optional<String> confirm(BranchKey branch) {
-        Optional<String> method = names.remove(branch);
+        Optional<String> method = methodNames.remove(branch);
         return method.isPresent() && close(branch) ? method : Optional.empty();
     }
 
     private boolean close(BranchKey branch) {
-        Waiting own = new Waiting(branch, new CompletableFuture<>());
-        waiting.add(own);
-        if (!takeTurn()) {
+        PendingConfirm pending = new PendingConfirm(branch, new CompletableFuture<>());
+        waiting.add(pending);
+        if (!tryLock()) {
             // If it has left the queue, it is part of the running batch.
-            return !waiting.remove(own) && own.closed().join();
+            return !waiting.remove(pending) && pending.closed().join();
         }
         try {
-            if (!own.closed().isDone()) {
+            if (!pending.closed().isDone()) {
                 runBatch();
             }
         } finally {
-            running.unlock();
+            batchLock.unlock();
         }
-        return own.closed().join();
+        return pending.closed().join();
     }
 
-    private boolean takeTurn() {
+    private boolean tryLock() {
         try {
-            return running.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return batchLock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -85,18 +85,18 @@ final class GroupConfirm {
     }
 
     private void runBatch() {
-        List<Waiting> group = new ArrayList<>();
-        for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+        List<PendingConfirm> group = new ArrayList<>();
+        for (PendingConfirm next = waiting.poll(); next != null; next = waiting.poll()) {
             group.add(next);
         }
         Set<BranchKey> closed = Set.of();
         try {
-            closed = batch.apply(group.stream().map(Waiting::branch).toList());
+            closed = batch.apply(group.stream().map(PendingConfirm::branch).toList());
         } catch (DataAccessException e) {
             LOG.debug("Could not confirm TCC branches together, count={}", group.size(), e);
         } finally {
-            for (Waiting each : group) {
-                each.closed().complete(closed.contains(each.branch()));
+            for (PendingConfirm pending : group) {
+                pending.closed().complete(closed.contains(pending.branch()));
             }
         }
     }

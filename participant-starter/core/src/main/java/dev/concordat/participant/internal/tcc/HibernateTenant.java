@@ -27,10 +27,10 @@ final class HibernateTenant implements CurrentTenantIdentifierResolver<Object>, 
 
     private final String bean;
     private final CurrentTenantIdentifierResolver<Object> resolver;
-    private final Map<Thread, Restored> restored = new ConcurrentHashMap<>();
+    private final Map<Thread, TenantOverride> overrides = new ConcurrentHashMap<>();
 
     /** The try's tenant, and the application's tenant when the handler began. */
-    private record Restored(Object tenant, @Nullable Object replaced) {}
+    private record TenantOverride(Object tenant, @Nullable Object replaced) {}
 
     private HibernateTenant(String bean, CurrentTenantIdentifierResolver<Object> resolver) {
         this.bean = bean;
@@ -90,16 +90,16 @@ final class HibernateTenant implements CurrentTenantIdentifierResolver<Object>, 
     @Override
     public Runnable set(Object tenant) {
         Thread thread = Thread.currentThread();
-        Restored previous = restored.put(thread, new Restored(tenant, tenantOf(resolver)));
-        return () -> restored.compute(thread, (key, current) -> previous);
+        TenantOverride previous = overrides.put(thread, new TenantOverride(tenant, tenantOf(resolver)));
+        return () -> overrides.compute(thread, (key, current) -> previous);
     }
 
     @Override
     public Object resolveCurrentTenantIdentifier() {
-        Restored ofTry = restored.get(Thread.currentThread());
+        TenantOverride override = overrides.get(Thread.currentThread());
         // A handler may switch to another tenant for a nested transaction.
-        return ofTry != null && Objects.equals(tenantOf(resolver), ofTry.replaced())
-                ? ofTry.tenant()
+        return override != null && Objects.equals(tenantOf(resolver), override.replaced())
+                ? override.tenant()
                 : resolver.resolveCurrentTenantIdentifier();
     }
 

@@ -55,7 +55,7 @@ final class LocalTcc {
             BranchKey key,
             Throwable cause) {
         try {
-            TccDatabase.complete(manager, manager.getTransaction(TccDatabase.NEW), status -> {
+            TccDatabase.complete(manager, manager.getTransaction(TccDatabase.REQUIRES_NEW), status -> {
                 method.invoke(Objects.requireNonNull(call.getThis()), method.cancel(), key, call.getArguments(), null);
                 return true;
             });

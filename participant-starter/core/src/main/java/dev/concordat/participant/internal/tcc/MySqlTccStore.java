@@ -29,7 +29,7 @@ final class MySqlTccStore extends TccStore {
         try {
             jdbc.update(
                     "insert into " + table + " " + COLUMNS + " values (?, ?, ?, ?, ?, ?, ?, ?)",
-                    with(
+                    keyParameters(
                             key,
                             owner.clusterOf(key),
                             name,
@@ -41,26 +41,26 @@ final class MySqlTccStore extends TccStore {
         }
         return enlistment
                 .call()
-                .map(call -> jdbc.queryForList(findTombstone(), with(call)).isEmpty())
+                .map(call -> jdbc.queryForList(findTombstoneSql(), keyParameters(call)).isEmpty())
                 .orElse(true);
     }
 
     @Override
-    Optional<Call> close(BranchKey key, State end) {
-        Optional<Call> call = jdbc.query(lockOpen(end), TccStore::call, with(key, owner.clusterOf(key))).stream()
+    Optional<Call> close(BranchKey key, State finalState) {
+        Optional<Call> call = jdbc.query(lockOpenSql(finalState), TccStore::mapCall, keyParameters(key, owner.clusterOf(key))).stream()
                 .findFirst();
         if (call.isPresent()) {
-            jdbc.update(closeRow(end), with(key));
-            insertFenceRow(key, end);
+            jdbc.update(closeRowSql(finalState), keyParameters(key));
+            insertFenceRow(key, finalState);
         }
         return call;
     }
 
     /** Avoids {@code on duplicate key update}, which needs the UPDATE privilege on the fence. */
     @Override
-    void insertFenceRow(BranchKey key, State end) {
+    void insertFenceRow(BranchKey key, State finalState) {
         try {
-            insertFenceRow(key, end, "");
+            insertFenceRow(key, finalState, "");
         } catch (DuplicateKeyException exists) {
             LOG.debug("The fence row of a TCC branch exists already, branch={}", key);
         }
@@ -69,7 +69,7 @@ final class MySqlTccStore extends TccStore {
     @Override
     int purge(TransactionId before, int limit) {
         List<Object[]> keys = jdbc.query(
-                findPurgeable(limit),
+                findPurgeableSql(limit),
                 (row, number) -> new Object[] {row.getString(1), row.getString(2), row.getString(3)},
                 participant(),
                 before.value());
@@ -96,17 +96,17 @@ final class MySqlTccStore extends TccStore {
 
     /** InnoDB's durability is a setting of the server. */
     @Override
-    String durably() {
+    String durableCommitClause() {
         return "";
     }
 
     @Override
-    String ifAbsent() {
+    String ifAbsentClause() {
         return "on duplicate key update branch = branch";
     }
 
     @Override
-    String age() {
+    String ageExpression() {
         return "timestampdiff(microsecond, created_at, utc_timestamp(6)) div 1000";
     }
 }

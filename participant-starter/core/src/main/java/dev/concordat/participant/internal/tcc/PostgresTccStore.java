@@ -36,27 +36,27 @@ final class PostgresTccStore extends TccStore {
     boolean insert(Enlistment enlistment, String name, State state, String arguments) {
         BranchKey key = enlistment.branch();
         String sql = "insert into " + table + " " + COLUMNS + " select ?, ?, ?, ?, ?, ?, ?, ? where not exists ("
-                + findTombstone() + ")" + durably() + " " + ifAbsent();
-        Object[] values = with(
+                + findTombstoneSql() + ")" + durableCommitClause() + " " + ifAbsentClause();
+        Object[] values = keyParameters(
                 key,
                 owner.clusterOf(key),
                 name,
                 state.text(),
                 arguments,
                 enlistment.timeLeft().toMillis());
-        return jdbc.update(sql, join(values, with(enlistment.call().orElse(key)))) == 1;
+        return jdbc.update(sql, join(values, keyParameters(enlistment.call().orElse(key)))) == 1;
     }
 
     @Override
-    Optional<Call> close(BranchKey key, State end) {
-        String sql = "with opened as (" + lockOpen(end) + "), closed as (" + closeRow(end)
+    Optional<Call> close(BranchKey key, State finalState) {
+        String sql = "with opened as (" + lockOpenSql(finalState) + "), closed as (" + closeRowSql(finalState)
                 + " and exists (select from opened)),"
                 + " fenced as (insert into " + fence + " " + FENCE_COLUMNS + " select ?, ?, ?, ?, ? from opened "
-                + ifAbsent() + ")"
+                + ifAbsentClause() + ")"
                 + " select *, " + setLocally("lock_timeout", "0", HANDLER_WAIT_SECONDS + "s") + " from opened";
         String cluster = owner.clusterOf(key);
         return jdbc
-                .query(sql, TccStore::call, join(with(key, cluster), with(key), with(key, cluster, end.fenceKind())))
+                .query(sql, TccStore::mapCall, join(keyParameters(key, cluster), keyParameters(key), keyParameters(key, cluster, finalState.fenceKind())))
                 .stream()
                 .findFirst();
     }
@@ -64,19 +64,19 @@ final class PostgresTccStore extends TccStore {
     /** Skips locked records instead of using a timeout, which could end the wait for a synchronous standby without an error. */
     @Override
     Set<BranchKey> confirmAll(List<BranchKey> keys) {
-        String sql = "with opened as (" + lockOpen(State.CONFIRMED) + " skip locked), closed as ("
-                + closeRow(State.CONFIRMED)
+        String sql = "with opened as (" + lockOpenSql(State.CONFIRMED) + " skip locked), closed as ("
+                + closeRowSql(State.CONFIRMED)
                 + " and exists (select from opened) returning transaction_id, branch, participant, coordinator) insert into "
                 + fence + " " + FENCE_COLUMNS
-                + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsent();
+                + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsentClause();
         try (Connection connection = dataSource.getConnection();
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             for (BranchKey key : keys) {
-                new ArgumentPreparedStatementSetter(join(with(key, owner.clusterOf(key)), with(key)))
+                new ArgumentPreparedStatementSetter(join(keyParameters(key, owner.clusterOf(key)), keyParameters(key)))
                         .setValues(statement);
                 statement.addBatch();
             }
-            int[] counts = committed(connection, statement);
+            int[] counts = executeAndCommit(connection, statement);
             return IntStream.range(0, counts.length)
                     .filter(i -> counts[i] == 1)
                     .mapToObj(keys::get)
@@ -86,7 +86,7 @@ final class PostgresTccStore extends TccStore {
         }
     }
 
-    private static int[] committed(Connection connection, PreparedStatement batch) throws SQLException {
+    private static int[] executeAndCommit(Connection connection, PreparedStatement batch) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(true);
         try {
@@ -97,14 +97,14 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    void insertFenceRow(BranchKey key, State end) {
-        insertFenceRow(key, end, ifAbsent());
+    void insertFenceRow(BranchKey key, State finalState) {
+        insertFenceRow(key, finalState, ifAbsentClause());
     }
 
     @Override
     int purge(TransactionId before, int limit) {
         return jdbc.update(
-                "delete from " + table + " where (transaction_id, branch, participant) in (" + findPurgeable(limit)
+                "delete from " + table + " where (transaction_id, branch, participant) in (" + findPurgeableSql(limit)
                         + ")",
                 participant(),
                 before.value());
@@ -129,7 +129,7 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    String durably() {
+    String durableCommitClause() {
         return " and " + setLocally("synchronous_commit", "off", "on") + " is not null";
     }
 
@@ -140,12 +140,12 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    String ifAbsent() {
+    String ifAbsentClause() {
         return "on conflict do nothing";
     }
 
     @Override
-    String age() {
+    String ageExpression() {
         return "(extract(epoch from clock_timestamp() - created_at) * 1000)::bigint";
     }
 

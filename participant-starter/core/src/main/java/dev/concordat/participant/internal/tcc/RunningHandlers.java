@@ -27,19 +27,19 @@ final class RunningHandlers implements AutoCloseable {
     private static final int MAX_RETRIED = 10_000;
 
     private final int laneSize;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoClock;
     private final Map<BranchKey, Run> running = new HashMap<>();
-    private final ExpiringCache<BranchKey, String> stalledBefore;
+    private final ExpiringCache<BranchKey, String> blocked;
     private final Set<BranchKey> queued = ConcurrentHashMap.newKeySet();
     private final ThreadPoolExecutor retries;
 
     private record Run(String method, long since) {}
 
     /** Creates an instance for a phase two with {@code laneSize} threads per lane. */
-    RunningHandlers(int laneSize, LongSupplier nanos) {
+    RunningHandlers(int laneSize, LongSupplier nanoClock) {
         this.laneSize = laneSize;
-        this.nanos = nanos;
-        this.stalledBefore = new ExpiringCache<>(MAX_RETRIED, Duration.ofHours(1), nanos);
+        this.nanoClock = nanoClock;
+        this.blocked = new ExpiringCache<>(MAX_RETRIED, Duration.ofHours(1), nanoClock);
         CustomizableThreadFactory threads = new CustomizableThreadFactory("concordat-tcc-retry-");
         threads.setDaemon(true);
         this.retries = new ThreadPoolExecutor(
@@ -60,13 +60,13 @@ final class RunningHandlers implements AutoCloseable {
 
     /** Registers a handler, unless its method is stalled and has more than a lane's worth of the application's connections. */
     synchronized boolean tryStart(BranchKey branch, String method) {
-        List<Run> same = running.values().stream()
+        List<Run> sameMethod = running.values().stream()
                 .filter(run -> run.method().equals(method))
                 .toList();
-        if (same.size() > laneSize && same.stream().anyMatch(this::isStalled)) {
+        if (sameMethod.size() > laneSize && sameMethod.stream().anyMatch(this::isStalled)) {
             return false;
         }
-        running.putIfAbsent(branch, new Run(method, nanos.getAsLong()));
+        running.putIfAbsent(branch, new Run(method, nanoClock.getAsLong()));
         return true;
     }
 
@@ -81,21 +81,21 @@ final class RunningHandlers implements AutoCloseable {
     }
 
     private boolean isStalled(@Nullable Run run) {
-        return run != null && nanos.getAsLong() - run.since() > STALLED_AFTER.toNanos();
+        return run != null && nanoClock.getAsLong() - run.since() > STALLED_AFTER.toNanos();
     }
 
     /** Records that the branch's attempt has stalled and then failed. */
     void markBlocked(BranchKey branch, String error) {
-        stalledBefore.put(branch, error);
+        blocked.put(branch, error);
     }
 
     void clearBlocked(BranchKey branch) {
-        stalledBefore.remove(branch);
+        blocked.remove(branch);
     }
 
     /** Queues the attempt if the branch is marked as blocked, and then returns its last error. */
     Optional<String> retryInBackground(BranchKey branch, Runnable attempt) {
-        Optional<String> error = stalledBefore.get(branch);
+        Optional<String> error = blocked.get(branch);
         if (error.isPresent() && queued.size() < MAX_RETRIED && queued.add(branch)) {
             retries.execute(() -> {
                 try {

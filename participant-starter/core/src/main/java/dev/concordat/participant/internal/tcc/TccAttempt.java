@@ -19,7 +19,7 @@ final class TccAttempt {
     private final TccHandlers handlers;
     private final RunningHandlers running;
     private final BranchKey branch;
-    private final State end;
+    private final State finalState;
     private @Nullable ResolvedBranches resolved;
     private @Nullable String method;
     private @Nullable List<ContextValue> requiredContext;
@@ -40,13 +40,13 @@ final class TccAttempt {
             TccHandlers handlers,
             RunningHandlers running,
             BranchKey branch,
-            State end,
+            State finalState,
             @Nullable ResolvedBranches resolved) {
         this.database = database;
         this.handlers = handlers;
         this.running = running;
         this.branch = branch;
-        this.end = end;
+        this.finalState = finalState;
         this.resolved = resolved;
     }
 
@@ -67,7 +67,7 @@ final class TccAttempt {
     Optional<State> run() throws Throwable {
         TccThreadContext context = handlers.threadContext();
         Optional<State> state =
-                context.isUsed() ? database.onRecords(status -> close(status, null)) : closeWith(List.of());
+                context.isUsed() ? database.inStoreTransaction(status -> close(status, null)) : closeWith(List.of());
         List<ContextValue> values = requiredContext;
         if (values == null) {
             return state;
@@ -81,33 +81,33 @@ final class TccAttempt {
     }
 
     private Optional<State> closeWith(List<ContextValue> restored) throws Throwable {
-        return database.independently(TccDatabase.NEW, status -> close(status, restored));
+        return database.inIndependentTransaction(TccDatabase.REQUIRES_NEW, status -> close(status, restored));
     }
 
     /** Rolls back if a handler is due and needs another context than {@code restored}. */
     private Optional<State> close(TransactionStatus status, @Nullable List<ContextValue> restored) throws Throwable {
         method = null;
         TccStore store = database.store();
-        if (end == State.CANCELLED) {
+        if (finalState == State.CANCELLED) {
             // Waits for a try that is in flight, and otherwise takes the key from a late one.
             store.insertTombstone(branch);
         }
-        TccStore.Call call = store.close(branch, end).orElse(null);
+        TccStore.Call call = store.close(branch, finalState).orElse(null);
         if (call == null) {
             Optional<State> state = store.state(branch, false);
-            if (state.orElse(null) == end) {
+            if (state.orElse(null) == finalState) {
                 // A tombstone, or a record that an operator has closed, has no fence row yet.
-                store.insertFenceRow(branch, end);
+                store.insertFenceRow(branch, finalState);
             }
             return state;
         }
-        boolean hasHandler = end == State.CANCELLED || !handlers.lacksConfirm(call.name());
+        boolean hasHandler = finalState == State.CANCELLED || !handlers.lacksConfirm(call.name());
         if (hasHandler && call.overdue() && isResolved()) {
             LOG.info(
                     "Closing a TCC branch without its handler, because an operator has resolved it, transaction={}, branch={}",
                     branch.transaction(),
                     branch.branch());
-            return Optional.of(end);
+            return Optional.of(finalState);
         }
         method = call.name();
         if (hasHandler) {
@@ -119,7 +119,7 @@ final class TccAttempt {
             }
             handle(call, status);
         }
-        return Optional.of(end);
+        return Optional.of(finalState);
     }
 
     /** Queries once per attempt. An order does not show a resolution, because it may be late or come from a lock guard. */
@@ -139,13 +139,13 @@ final class TccAttempt {
         try {
             Runnable resetLimit = database.store().limitLockWaits();
             try {
-                handlers.run(branch, call, end == State.CONFIRMED);
+                handlers.run(branch, call, finalState == State.CONFIRMED);
                 // JPA's writes must happen within the limit too.
                 status.flush();
             } finally {
                 resetLimit.run();
             }
-            database.store().requireState(branch, end);
+            database.store().requireState(branch, finalState);
         } finally {
             stalled = running.finish(branch);
         }

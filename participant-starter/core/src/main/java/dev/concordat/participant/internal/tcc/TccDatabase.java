@@ -17,32 +17,32 @@ import org.springframework.util.function.SingletonSupplier;
 /** The transaction manager of some TCC methods, with the store in its database. Thread-safe. */
 final class TccDatabase {
 
-    static final TransactionDefinition NEW =
+    static final TransactionDefinition REQUIRES_NEW =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
     private final PlatformTransactionManager manager;
-    private final PlatformTransactionManager plain;
+    private final PlatformTransactionManager jdbcManager;
     private final DataSource dataSource;
-    private final SingletonSupplier<Optional<TccStore>> created;
+    private final SingletonSupplier<Optional<TccStore>> creatingStore;
     private volatile SingletonSupplier<Optional<TccStore>> store;
     private volatile boolean unsupported;
 
     TccDatabase(PlatformTransactionManager manager, DataSource dataSource, TccSchema schema) {
-        this.plain = new DataSourceTransactionManager(dataSource);
+        this.jdbcManager = new DataSourceTransactionManager(dataSource);
         this.manager = manager;
         this.dataSource = dataSource;
-        this.created = SingletonSupplier.of(() -> schema.open(dataSource));
+        this.creatingStore = SingletonSupplier.of(() -> schema.open(dataSource));
         this.store = SingletonSupplier.of(() -> schema.openIfPresent(dataSource));
     }
 
     /** Notes that a method uses this database. Until then, a missing table is not created and means that there are no records. */
     void requireTable() {
-        store = created;
+        store = creatingStore;
     }
 
     /** Whether a method of this version uses the database. */
     boolean isUsed() {
-        return store.equals(created);
+        return store.equals(creatingStore);
     }
 
     /** Work in a local transaction. */
@@ -71,45 +71,45 @@ final class TccDatabase {
     }
 
     /** Runs the starter's own statements in a new local transaction. It avoids a JPA manager, which may need a tenant. */
-    <T extends @Nullable Object, E extends Throwable> T onRecords(Work<T, E> work) throws E {
+    <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Work<T, E> work) throws E {
         // Only the application's manager can suspend its own transaction.
-        return run(TransactionSynchronizationManager.hasResource(dataSource) ? manager : plain, NEW, work);
+        return run(TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, REQUIRES_NEW, work);
     }
 
     /** Runs the application's work in a new local transaction, outside any global one. */
-    <T extends @Nullable Object, E extends Throwable> T independently(TransactionDefinition definition, Work<T, E> work)
+    <T extends @Nullable Object, E extends Throwable> T inIndependentTransaction(TransactionDefinition definition, Work<T, E> work)
             throws E {
         return run(manager, definition, work);
     }
 
     private <T extends @Nullable Object, E extends Throwable> T run(
-            PlatformTransactionManager chosen, TransactionDefinition definition, Work<T, E> work) throws E {
+            PlatformTransactionManager transactionManager, TransactionDefinition definition, Work<T, E> work) throws E {
         ExemptWrites.Exemption exemption = ExemptWrites.begin();
         try {
             store();
-            return complete(chosen, chosen.getTransaction(definition), bound(work));
+            return complete(transactionManager, transactionManager.getTransaction(definition), requireBoundConnection(work));
         } finally {
             exemption.close();
         }
     }
 
     /** Runs a try in a new local transaction that commits immediately, while the thread stays in the global transaction. */
-    <T extends @Nullable Object, E extends Throwable> T asTry(TransactionDefinition definition, Work<T, E> work)
+    <T extends @Nullable Object, E extends Throwable> T inTryTransaction(TransactionDefinition definition, Work<T, E> work)
             throws E {
         return TccDatabase.<T, E>complete(
                 manager, TccCalls.beginTry(() -> manager.getTransaction(definition)), status -> {
                     if (LocalTransactions.innermost()
-                            .filter(LocalTransactions.Begun::isTccTry)
+                            .filter(LocalTransactions.LocalTransaction::isTccTry)
                             .isEmpty()) {
                         throw new IllegalStateException(
                                 "The transaction manager " + manager.getClass().getName()
                                         + " reports no events, so a TCC try would be prepared. Use one that extends AbstractPlatformTransactionManager");
                     }
-                    return bound(work).run(status);
+                    return requireBoundConnection(work).run(status);
                 });
     }
 
-    private <T extends @Nullable Object, E extends Throwable> Work<T, E> bound(Work<T, E> work) {
+    private <T extends @Nullable Object, E extends Throwable> Work<T, E> requireBoundConnection(Work<T, E> work) {
         return status -> {
             if (!TransactionSynchronizationManager.hasResource(dataSource)) {
                 throw new IllegalStateException(

@@ -33,11 +33,11 @@ final class TccHandlers {
 
     /** Whether the method is known and has no confirm handler. */
     boolean lacksConfirm(String name) {
-        return methods.named(name).filter(method -> method.confirm() == null).isPresent();
+        return methods.findByName(name).filter(method -> method.confirm() == null).isPresent();
     }
 
     void run(BranchKey branch, TccStore.Call call, boolean confirm) throws Throwable {
-        TccMethod method = methods.named(call.name())
+        TccMethod method = methods.findByName(call.name())
                 .orElseThrow(
                         () -> new IllegalStateException("this version of the service has no @TccBranch of that name"));
         Method handler = confirm ? method.confirm() : method.cancel();
@@ -51,7 +51,7 @@ final class TccHandlers {
         }
     }
 
-    void completed(BranchKey branch, String name, boolean confirmed) {
+    void publishCompleted(BranchKey branch, String name, boolean confirmed) {
         try {
             context.publishEvent(new TccCompletedEvent(name, branch, confirmed));
         } catch (RuntimeException e) {
@@ -64,7 +64,7 @@ final class TccHandlers {
     }
 
     /** Counts a failure and returns its description for the operator, on one line. */
-    String failed(String name, boolean confirm, Throwable failure) {
+    String recordFailure(String name, boolean confirm, Throwable failure) {
         String handler = confirm ? "confirm" : "cancel";
         failures.onFailure(name, handler, failure);
         return (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
-import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +35,8 @@ record TccManagers(ListableBeanFactory beans) {
             }
             return configurer != null
                             && configurer.annotationDrivenTransactionManager()
-                                    instanceof PlatformTransactionManager chosen
-                    ? chosen
+                                    instanceof PlatformTransactionManager configured
+                    ? configured
                     : beans.getBean(PlatformTransactionManager.class);
         } catch (BeansException e) {
             throw method.invalid(
@@ -50,12 +50,12 @@ record TccManagers(ListableBeanFactory beans) {
         if (StringUtils.hasText(method.attribute().getQualifier())) {
             return method.attribute().getQualifier();
         }
-        String ofClass = BeanFactoryAnnotationUtils.getQualifierValue(method.type());
-        return StringUtils.hasText(ofClass)
+        String classQualifier = BeanFactoryAnnotationUtils.getQualifierValue(method.type());
+        return StringUtils.hasText(classQualifier)
                         && !BeanFactoryAnnotationUtils.qualifiedBeansOfType(
-                                        beans, PlatformTransactionManager.class, ofClass)
+                                        beans, PlatformTransactionManager.class, classQualifier)
                                 .isEmpty()
-                ? ofClass
+                ? classQualifier
                 : null;
     }
 
@@ -81,13 +81,13 @@ record TccManagers(ListableBeanFactory beans) {
 
     /** Returns the manager's DataSource if records could be stored there. */
     static Optional<DataSource> usableDataSource(PlatformTransactionManager manager) {
-        return HeldDataSources.of(manager).stream()
+        return DataSourceFinder.of(manager).stream()
                 .findFirst()
                 .filter(found -> DataSourceChain.enlists(found) && !isRouting(found));
     }
 
     DataSource dataSource(TccMethod method, PlatformTransactionManager manager) {
-        DataSource dataSource = HeldDataSources.of(manager).stream()
+        DataSource dataSource = DataSourceFinder.of(manager).stream()
                 .findFirst()
                 .filter(DataSourceChain::enlists)
                 .orElseThrow(() -> method.invalid(

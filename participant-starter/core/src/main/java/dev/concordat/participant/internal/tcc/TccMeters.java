@@ -15,8 +15,8 @@ public record TccMeters(TccRuntime runtime) implements MeterBinder {
         if (!runtime.hasMethods()) {
             return;
         }
-        gauge(registry, ParticipantMetric.TCC_OPEN, open -> true);
-        gauge(registry, ParticipantMetric.TCC_FAILING, TccStore.Open::failing);
+        gauge(registry, ParticipantMetric.TCC_OPEN, openRecord -> true);
+        gauge(registry, ParticipantMetric.TCC_FAILING, TccStore.OpenRecord::failing);
         runtime.onFailure((name, handler, failure) -> Counter.builder(ParticipantMetric.TCC_FAILURES.getName())
                 .description(ParticipantMetric.TCC_FAILURES.description())
                 .tags(
@@ -30,7 +30,7 @@ public record TccMeters(TccRuntime runtime) implements MeterBinder {
                 .increment());
     }
 
-    private void gauge(MeterRegistry registry, ParticipantMetric metric, Predicate<TccStore.Open> filter) {
+    private void gauge(MeterRegistry registry, ParticipantMetric metric, Predicate<TccStore.OpenRecord> filter) {
         Gauge.builder(metric.getName(), () -> runtime.countOpen(filter))
                 .description(metric.description())
                 .register(registry);

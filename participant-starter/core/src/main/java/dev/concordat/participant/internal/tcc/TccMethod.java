@@ -109,7 +109,7 @@ record TccMethod(
         List<Method> found = Stream.of(
                         ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
                 .filter(candidate -> candidate.getName().equals(name) && !candidate.equals(method))
-                .filter(candidate -> fits(type, method, candidate))
+                .filter(candidate -> hasMatchingParameters(type, method, candidate))
                 .toList();
         if (found.size() != 1) {
             String parameters = Stream.of(method.getParameterTypes())
@@ -140,18 +140,18 @@ record TccMethod(
         return found.get(0);
     }
 
-    private static boolean fits(Class<?> type, Method method, Method handler) {
+    private static boolean hasMatchingParameters(Class<?> type, Method method, Method handler) {
         int count = handler.getParameterCount();
-        int given = method.getParameterCount();
-        if (count != given && (count != given + 1 || method.getReturnType() == void.class)) {
+        int tryParameterCount = method.getParameterCount();
+        if (count != tryParameterCount && (count != tryParameterCount + 1 || method.getReturnType() == void.class)) {
             return false;
         }
         return IntStream.range(0, count).allMatch(i -> {
             ResolvableType value = valueType(type, method, i);
-            ResolvableType taken = ResolvableType.forMethodParameter(handler, i, type);
-            return (value.toClass().isPrimitive() || taken.toClass().isPrimitive())
-                    ? ClassUtils.isAssignable(taken.toClass(), value.toClass())
-                    : taken.isAssignableFrom(value);
+            ResolvableType parameterType = ResolvableType.forMethodParameter(handler, i, type);
+            return (value.toClass().isPrimitive() || parameterType.toClass().isPrimitive())
+                    ? ClassUtils.isAssignable(parameterType.toClass(), value.toClass())
+                    : parameterType.isAssignableFrom(value);
         });
     }
 

@@ -95,11 +95,11 @@ public final class TccMethods {
     }
 
     /** Whether the application has any TCC method. */
-    public boolean exist() {
+    public boolean hasAny() {
         return !byName.isEmpty() || !all().isEmpty();
     }
 
-    Optional<TccMethod> named(String name) {
+    Optional<TccMethod> findByName(String name) {
         return Optional.ofNullable(byName.get(name));
     }
 }

@@ -29,7 +29,7 @@ public final class TccPostProcessor implements SmartInstantiationAwareBeanPostPr
 
     private final TccMethods methods;
     private final Supplier<TccRuntime> runtime;
-    private final Set<String> early = ConcurrentHashMap.newKeySet();
+    private final Set<String> earlyReferences = ConcurrentHashMap.newKeySet();
 
     /** Takes a supplier, because post-processors are created before all other beans. */
     public TccPostProcessor(TccMethods methods, Supplier<TccRuntime> runtime) {
@@ -39,16 +39,16 @@ public final class TccPostProcessor implements SmartInstantiationAwareBeanPostPr
 
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
-        early.add(name);
-        return advised(bean, name);
+        earlyReferences.add(name);
+        return addAdvice(bean, name);
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return early.remove(name) ? bean : advised(bean, name);
+        return earlyReferences.remove(name) ? bean : addAdvice(bean, name);
     }
 
-    private Object advised(Object bean, String name) {
+    private Object addAdvice(Object bean, String name) {
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         Map<Method, TccMethod> found = methods.register(name, type);
         if (found.isEmpty()) {

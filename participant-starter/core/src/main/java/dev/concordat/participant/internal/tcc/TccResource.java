@@ -23,7 +23,7 @@ import org.springframework.transaction.TransactionException;
 final class TccResource {
 
     private static final Logger LOG = LoggerFactory.getLogger(TccResource.class);
-    private static final Duration BATCH_PATIENCE = Duration.ofMillis(200);
+    private static final Duration BATCH_TIMEOUT = Duration.ofMillis(200);
 
     private final RunningHandlers running;
     private final ResolvedBranches resolved;
@@ -34,7 +34,7 @@ final class TccResource {
     private final TccBackOff backOff = new TccBackOff(System::nanoTime);
 
     /** The record's state after an attempt to close it, which is null if there is no record, or why the attempt failed. */
-    private record Attempt(@Nullable State state, @Nullable String error) {}
+    private record AttemptResult(@Nullable State state, @Nullable String error) {}
 
     TccResource(
             TccDatabase database,
@@ -48,7 +48,7 @@ final class TccResource {
         this.handlers = handlers;
         this.scan = scan;
         this.group = new GroupConfirm(
-                keys -> ExemptWrites.call(() -> database.store().confirmAll(keys)), BATCH_PATIENCE);
+                keys -> ExemptWrites.call(() -> database.store().confirmAll(keys)), BATCH_TIMEOUT);
     }
 
     TccDatabase database() {
@@ -68,7 +68,7 @@ final class TccResource {
     }
 
     VoteOutcome vote(BranchKey branch) {
-        State state = database.onRecords(status -> {
+        State state = database.inStoreTransaction(status -> {
             database.store().insertTombstone(branch);
             return database.store().state(branch, true).orElse(State.CANCELLED);
         });
@@ -82,91 +82,91 @@ final class TccResource {
     CommitOutcome commit(BranchKey branch) {
         Optional<String> method = group.confirm(branch);
         if (method.isPresent()) {
-            scan.finished(branch, true);
+            scan.onFinished(branch, true);
             return CompletingTransaction.call(branch.transaction(), () -> {
-                handlers.completed(branch, method.get(), true);
+                handlers.publishCompleted(branch, method.get(), true);
                 return CommitOutcome.done();
             });
         }
-        Attempt attempt = attempt(branch, State.CONFIRMED, resolved);
-        if (attempt.error() != null) {
-            return CommitOutcome.retry(attempt.error());
+        AttemptResult attemptResult = attempt(branch, State.CONFIRMED, resolved);
+        if (attemptResult.error() != null) {
+            return CommitOutcome.retry(attemptResult.error());
         }
-        return attempt.state() == State.CONFIRMED
+        return attemptResult.state() == State.CONFIRMED
                 ? CommitOutcome.done()
                 : CommitOutcome.hazard(
-                        attempt.state() == null
+                        attemptResult.state() == null
                                 ? "the participant has no record of this TCC branch"
-                                : "the TCC branch is " + attempt.state().text() + " at the participant");
+                                : "the TCC branch is " + attemptResult.state().text() + " at the participant");
     }
 
     RollbackOutcome rollback(BranchKey branch) {
-        Attempt attempt = attempt(branch, State.CANCELLED, resolved);
-        if (attempt.error() != null) {
-            return RollbackOutcome.retry(attempt.error());
+        AttemptResult attemptResult = attempt(branch, State.CANCELLED, resolved);
+        if (attemptResult.error() != null) {
+            return RollbackOutcome.retry(attemptResult.error());
         }
         // No state means that the key is taken by a branch of another cluster, which also rejects a late try.
-        return attempt.state() == null || attempt.state() == State.CANCELLED
+        return attemptResult.state() == null || attemptResult.state() == State.CANCELLED
                 ? RollbackOutcome.done()
-                : RollbackOutcome.retry("the TCC branch is " + attempt.state().text()
+                : RollbackOutcome.retry("the TCC branch is " + attemptResult.state().text()
                         + " and cannot be cancelled; an operator must check it");
     }
 
     /** Runs the handler that an operator has named in the record. Its cluster may be gone, so it is not queried. */
-    void applyResolution(BranchKey branch, State end) {
-        attempt(branch, end, null);
+    void applyResolution(BranchKey branch, State finalState) {
+        attempt(branch, finalState, null);
     }
 
     /** Whether an order for the branch would be returned without an attempt. */
     boolean isPaused(BranchKey branch) {
-        return backOff.pausedBy(branch).isPresent() || running.isStalled(branch);
+        return backOff.pauseReason(branch).isPresent() || running.isStalled(branch);
     }
 
-    private Attempt attempt(BranchKey branch, State end, @Nullable ResolvedBranches check) {
-        return backOff.pausedBy(branch)
-                .or(() -> running.retryInBackground(branch, () -> attemptNow(branch, end, check)))
+    private AttemptResult attempt(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+        return backOff.pauseReason(branch)
+                .or(() -> running.retryInBackground(branch, () -> attemptNow(branch, finalState, check)))
                 .or(() -> running.isStalled(branch) ? Optional.of("its handler is still running") : Optional.empty())
-                .map(reason -> new Attempt(null, reason))
-                .orElseGet(() -> attemptNow(branch, end, check));
+                .map(reason -> new AttemptResult(null, reason))
+                .orElseGet(() -> attemptNow(branch, finalState, check));
     }
 
-    private Attempt attemptNow(BranchKey branch, State end, @Nullable ResolvedBranches check) {
-        return CompletingTransaction.call(branch.transaction(), () -> runAttempt(branch, end, check));
+    private AttemptResult attemptNow(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+        return CompletingTransaction.call(branch.transaction(), () -> runAttempt(branch, finalState, check));
     }
 
-    private Attempt runAttempt(BranchKey branch, State end, @Nullable ResolvedBranches check) {
-        boolean confirm = end == State.CONFIRMED;
-        TccAttempt attempt = new TccAttempt(database, handlers, running, branch, end, check);
+    private AttemptResult runAttempt(BranchKey branch, State finalState, @Nullable ResolvedBranches check) {
+        boolean confirm = finalState == State.CONFIRMED;
+        TccAttempt attempt = new TccAttempt(database, handlers, running, branch, finalState, check);
         State state;
         try {
             state = attempt.run().orElse(null);
         } catch (TccAttempt.PostponedException e) {
-            return new Attempt(null, e.getMessage());
+            return new AttemptResult(null, e.getMessage());
         } catch (Throwable e) {
             if (attempt.method() == null) {
-                return new Attempt(null, "the record is unreachable, or locked by a running try or handler: " + e);
+                return new AttemptResult(null, "the record is unreachable, or locked by a running try or handler: " + e);
             }
-            String error = handlers.failed(attempt.method(), confirm, e);
+            String error = handlers.recordFailure(attempt.method(), confirm, e);
             if (attempt.hasStalled()) {
                 running.markBlocked(branch, error);
             } else {
                 running.clearBlocked(branch);
             }
-            return new Attempt(null, failed(branch, error, e));
+            return new AttemptResult(null, recordFailure(branch, error, e));
         }
-        backOff.succeeded(branch);
+        backOff.recordSuccess(branch);
         running.clearBlocked(branch);
-        if (state == end) {
-            scan.finished(branch, confirm);
+        if (state == finalState) {
+            scan.onFinished(branch, confirm);
             if (attempt.method() != null) {
-                handlers.completed(branch, attempt.method(), confirm);
+                handlers.publishCompleted(branch, attempt.method(), confirm);
             }
         }
-        return new Attempt(state, null);
+        return new AttemptResult(state, null);
     }
 
-    private String failed(BranchKey branch, String error, Throwable failure) {
-        if (backOff.failed(branch, error)) {
+    private String recordFailure(BranchKey branch, String error, Throwable failure) {
+        if (backOff.recordFailure(branch, error)) {
             LOG.warn(
                     "A TCC handler failed and will be retried, transaction={}, branch={}, problem={}",
                     branch.transaction(),
@@ -175,7 +175,7 @@ final class TccResource {
                     failure);
         }
         try {
-            database.onRecords(status -> {
+            database.inStoreTransaction(status -> {
                 database.store().recordFailure(branch, error);
                 return true;
             });

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.tcc;
 
-import dev.concordat.participant.internal.tcc.TccRuntime.Participation;
+import dev.concordat.participant.internal.tcc.TccRuntime.ParticipantComponents;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,14 +27,14 @@ final class TccResources {
     }
 
     Optional<TccResource> ofMethod(String name) {
-        return Optional.ofNullable(byMethod.get(name)).map(TccRouter::own);
+        return Optional.ofNullable(byMethod.get(name)).map(TccRouter::primary);
     }
 
     /** Returns the router under whose name the method's tries are enlisted. */
-    TccRouter register(TccMethod method, Participation participant) {
-        TccRouter known = byMethod.get(method.name());
-        if (known != null) {
-            return known;
+    TccRouter register(TccMethod method, ParticipantComponents participant) {
+        TccRouter existing = byMethod.get(method.name());
+        if (existing != null) {
+            return existing;
         }
         PlatformTransactionManager manager = managers.of(method);
         TccResource resource = resource(manager, managers.dataSource(method, manager), participant);
@@ -47,7 +47,7 @@ final class TccResources {
     }
 
     /** Makes the branches of former qualifiers reachable, also in databases that no method uses any more. */
-    void registerFormer(Participation participant) {
+    void registerFormer(ParticipantComponents participant) {
         Map<String, TccResource> byName = new HashMap<>();
         managers.byResourceName().forEach((name, manager) -> TccManagers.usableDataSource(manager)
                 .ifPresent(dataSource -> byName.put(
@@ -70,7 +70,7 @@ final class TccResources {
                         : Optional.empty());
     }
 
-    private TccResource resource(PlatformTransactionManager manager, DataSource dataSource, Participation participant) {
+    private TccResource resource(PlatformTransactionManager manager, DataSource dataSource, ParticipantComponents participant) {
         return byManager.computeIfAbsent(manager, key -> {
             TccDatabase database = new TccDatabase(manager, dataSource, participant.schema());
             return new TccResource(

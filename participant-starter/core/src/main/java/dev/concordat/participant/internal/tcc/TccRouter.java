@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Receives the orders for one resource name, and passes each to the database that has the branch's record. The name comes from the
  * try's qualifier, which may have changed since. Thread-safe.
  *
- * @param own the resource that the name stands for today; null if there is none
+ * @param primary the resource that the name stands for today; null if there is none
  */
-record TccRouter(String name, @Nullable TccResource own, TccResources resources) implements LanedResource {
+record TccRouter(String name, @Nullable TccResource primary, TccResources resources) implements LanedResource {
 
     private static final String NOT_FOUND =
             "no database of this instance has the TCC branch; start an instance that has its transaction manager";
@@ -53,30 +53,30 @@ record TccRouter(String name, @Nullable TccResource own, TccResources resources)
     /** Prefers the method's present transaction manager if it reaches the record, because the handler is written for it. */
     private Optional<TccResource> locate(BranchKey branch) {
         List<TccResource> candidates = Stream.concat(
-                        Stream.ofNullable(own), resources.all().stream().filter(other -> !other.database()
+                        Stream.ofNullable(primary), resources.all().stream().filter(other -> !other.database()
                                 .isKnownUnsupported()))
                 .distinct()
                 .toList();
-        if (own != null && candidates.size() == 1) {
-            return Optional.of(own);
+        if (primary != null && candidates.size() == 1) {
+            return Optional.of(primary);
         }
         for (TccResource holder : candidates) {
             Optional<String> method = methodName(holder, branch);
             if (method.isPresent()) {
                 return resources
                         .ofMethod(method.get())
-                        .filter(present -> present.equals(holder)
-                                || methodName(present, branch).isPresent())
+                        .filter(current -> current.equals(holder)
+                                || methodName(current, branch).isPresent())
                         .or(() -> Optional.of(holder));
             }
         }
-        return Optional.ofNullable(own);
+        return Optional.ofNullable(primary);
     }
 
     private static Optional<String> methodName(TccResource resource, BranchKey branch) {
         TccDatabase database = resource.database();
         return database.isSupported()
-                ? database.onRecords(status -> database.store().methodName(branch))
+                ? database.inStoreTransaction(status -> database.store().methodName(branch))
                 : Optional.empty();
     }
 
@@ -84,18 +84,18 @@ record TccRouter(String name, @Nullable TccResource own, TccResources resources)
     @Override
     public List<PreparedBranch> inDoubt() {
         List<PreparedBranch> waiting = new ArrayList<>();
-        for (TccStore.Open open :
-                own == null ? List.<TccStore.Open>of() : own.scan().open()) {
-            BranchKey branch = open.branch().branch();
+        for (TccStore.OpenRecord openRecord :
+                primary == null ? List.<TccStore.OpenRecord>of() : primary.scan().listOpen()) {
+            BranchKey branch = openRecord.branch().branch();
             if (resources.all().stream().anyMatch(resource -> resource.isPaused(branch))) {
                 continue;
             }
-            switch (String.valueOf(open.resolution())) {
+            switch (String.valueOf(openRecord.resolution())) {
                 case "confirm" ->
                     locate(branch).ifPresent(resource -> resource.applyResolution(branch, TccStore.State.CONFIRMED));
                 case "cancel" ->
                     locate(branch).ifPresent(resource -> resource.applyResolution(branch, TccStore.State.CANCELLED));
-                default -> waiting.add(open.branch());
+                default -> waiting.add(openRecord.branch());
             }
         }
         return waiting;

@@ -38,7 +38,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final TccManagers managers;
     private final TccValues values;
     private final TccHandlers handlers;
-    private final Supplier<@Nullable Participation> participation;
+    private final Supplier<@Nullable ParticipantComponents> components;
     private final TccResources resources;
     private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable BackgroundWork purge;
@@ -49,7 +49,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
      * @param laneSize the number of threads in a lane of phase two
      * @param retention the age from which closed records may be purged; null to keep them
      */
-    public record Participation(
+    public record ParticipantComponents(
             Enlister enlister,
             ResourceRegistry registry,
             TccSchema schema,
@@ -68,9 +68,9 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     /**
      * Creates a runtime without resources.
      *
-     * @param participation returns null if the starter is disabled or the application has no DataSource
+     * @param components returns null if the starter is disabled or the application has no DataSource
      */
-    public TccRuntime(ApplicationContext context, TccMethods methods, Supplier<@Nullable Participation> participation) {
+    public TccRuntime(ApplicationContext context, TccMethods methods, Supplier<@Nullable ParticipantComponents> components) {
         this.methods = methods;
         // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
         this.managers = new TccManagers(
@@ -80,9 +80,9 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 context,
                 methods,
                 values,
-                (name, handler, failure) -> failureListeners.forEach(each -> each.onFailure(name, handler, failure)));
+                (name, handler, failure) -> failureListeners.forEach(listener -> listener.onFailure(name, handler, failure)));
         this.resources = new TccResources(managers, handlers);
-        this.participation = SingletonSupplier.ofNullable(participation);
+        this.components = SingletonSupplier.ofNullable(components);
     }
 
     @Nullable
@@ -98,7 +98,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 .orElseThrow()) {
             return new TccTry(
                             method,
-                            Objects.requireNonNull(router.own()),
+                            Objects.requireNonNull(router.primary()),
                             values,
                             enlistment,
                             call,
@@ -107,19 +107,19 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         }
     }
 
-    private Participation participant(TccMethod method) {
-        Participation present = participation.get();
-        if (present == null) {
+    private ParticipantComponents participant(TccMethod method) {
+        ParticipantComponents available = components.get();
+        if (available == null) {
             throw method.invalid("needs a DataSource bean for its records", "Configure a DataSource.");
         }
-        return present;
+        return available;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
         List<TccMethod> all = methods.all();
         all.forEach(managers::of);
-        Participation participant = all.isEmpty() ? null : participation.get();
+        ParticipantComponents participant = all.isEmpty() ? null : components.get();
         if (participant == null) {
             return;
         }
@@ -155,7 +155,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             // A database that no method uses may be read-only, such as a replica.
             boolean more = database.isUsed() && database.isSupported();
             while (more && !Thread.currentThread().isInterrupted()) {
-                more = database.onRecords(status -> database.store().purge(before, PURGE_BATCH)) == PURGE_BATCH;
+                more = database.inStoreTransaction(status -> database.store().purge(before, PURGE_BATCH)) == PURGE_BATCH;
             }
         }
     }
@@ -165,17 +165,17 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     }
 
     /** Counts the open branches of the last scans. */
-    long countOpen(Predicate<TccStore.Open> filter) {
+    long countOpen(Predicate<TccStore.OpenRecord> filter) {
         return resources.all().stream()
-                .flatMap(resource -> resource.scan().last().stream())
+                .flatMap(resource -> resource.scan().lastScan().stream())
                 .filter(filter)
-                .map(open -> open.branch().branch())
+                .map(openRecord -> openRecord.branch().branch())
                 .distinct()
                 .count();
     }
 
     boolean hasMethods() {
-        return methods.exist();
+        return methods.hasAny();
     }
 
     @Override

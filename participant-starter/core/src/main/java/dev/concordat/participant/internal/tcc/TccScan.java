@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 final class TccScan {
 
     /** The scan interval of an idle service, and so the delay in finding branches that another instance left. */
-    private static final Duration QUIET = Duration.ofSeconds(5);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
     private final TccDatabase database;
     private final DeferredCallbacks callbacks;
     private final Set<BranchKey> awaited = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean expected = new AtomicBoolean(true);
-    private volatile List<TccStore.Open> last = List.of();
+    private final AtomicBoolean scanRequested = new AtomicBoolean(true);
+    private volatile List<TccStore.OpenRecord> lastScan = List.of();
     private volatile long scannedAt;
     private volatile boolean closed;
 
@@ -34,47 +34,47 @@ final class TccScan {
 
     /** Makes the next listing query the database. */
     void expectOpenBranch() {
-        expected.set(true);
+        scanRequested.set(true);
     }
 
     /** Defers the callbacks of the current local transaction until the branch's outcome. */
     void deferCallbacks(BranchKey branch) {
         callbacks.defer(branch);
-        if (callbacks.waitFor(branch)) {
+        if (callbacks.hasPending(branch)) {
             awaited.add(branch);
         }
     }
 
-    void finished(BranchKey branch, boolean confirmed) {
+    void onFinished(BranchKey branch, boolean confirmed) {
         if (awaited.remove(branch)) {
             callbacks.fire(branch, confirmed);
         }
     }
 
-    List<TccStore.Open> open() {
-        boolean due = expected.getAndSet(false) || !last.isEmpty() || System.nanoTime() - scannedAt >= QUIET.toNanos();
+    List<TccStore.OpenRecord> listOpen() {
+        boolean due = scanRequested.getAndSet(false) || !lastScan.isEmpty() || System.nanoTime() - scannedAt >= IDLE_INTERVAL.toNanos();
         if (closed || !due || !database.isSupported()) {
             return List.of();
         }
-        List<TccStore.Open> found =
-                database.onRecords(status -> database.store().open());
-        last = found;
+        List<TccStore.OpenRecord> found =
+                database.inStoreTransaction(status -> database.store().listOpen());
+        lastScan = found;
         scannedAt = System.nanoTime();
-        findFinishedElsewhere(found.stream().map(open -> open.branch().branch()).collect(Collectors.toSet()));
+        findFinishedElsewhere(found.stream().map(openRecord -> openRecord.branch().branch()).collect(Collectors.toSet()));
         return found;
     }
 
     private void findFinishedElsewhere(Set<BranchKey> open) {
-        awaited.removeIf(branch -> !callbacks.waitFor(branch));
-        awaited.stream().filter(branch -> !open.contains(branch)).forEach(branch -> database.onRecords(
+        awaited.removeIf(branch -> !callbacks.hasPending(branch));
+        awaited.stream().filter(branch -> !open.contains(branch)).forEach(branch -> database.inStoreTransaction(
                         status -> database.store().state(branch, false))
                 .filter(state -> state == State.CONFIRMED || state == State.CANCELLED)
-                .ifPresent(state -> finished(branch, state == State.CONFIRMED)));
+                .ifPresent(state -> onFinished(branch, state == State.CONFIRMED)));
     }
 
     /** Returns the result of the last scan. */
-    List<TccStore.Open> last() {
-        return last;
+    List<TccStore.OpenRecord> lastScan() {
+        return lastScan;
     }
 
     /** Stops scanning, because the application's pool is about to close. */

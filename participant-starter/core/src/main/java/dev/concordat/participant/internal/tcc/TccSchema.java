@@ -20,10 +20,10 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
 /**
  * Finds or creates the table of TCC records.
  *
- * @param creates whether the starter may create tables
+ * @param mayCreate whether the starter may create tables
  * @param ensureFence creates the fence table early, for a try that runs while the application starts
  */
-public record TccSchema(Gid.Owner owner, boolean creates, Runnable ensureFence) {
+public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence) {
 
     private static final Logger LOG = LoggerFactory.getLogger(TccSchema.class);
     private static final String TABLE = "concordat_tcc";
@@ -86,7 +86,7 @@ public record TccSchema(Gid.Owner owner, boolean creates, Runnable ensureFence) 
 
     private String table(Connection connection, Product product) throws SQLException {
         String problem = "concordat.participant.initialize-schema does not allow creating it";
-        if (creates && find(connection, product, TABLE).isEmpty()) {
+        if (mayCreate && find(connection, product, TABLE).isEmpty()) {
             try {
                 create(connection, product);
             } catch (ScriptException e) {

@@ -84,7 +84,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      * @param failing whether its handler has failed
      * @param resolution the outcome that an operator has set; null unless the decision was lost
      */
-    record Open(
+    record OpenRecord(
             PreparedBranch branch,
             boolean failing,
             @Nullable String resolution) {}
@@ -102,7 +102,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     abstract boolean insert(Enlistment enlistment, String name, State state, String arguments);
 
     /** Locks a record that may go to the final state, closes it and writes its fence row. Empty if there is no such record. */
-    abstract Optional<Call> close(BranchKey key, State end);
+    abstract Optional<Call> close(BranchKey key, State finalState);
 
     /**
      * Confirms tried records and writes their fence rows, in one round trip and a transaction of its own. Returns the keys that it
@@ -122,13 +122,13 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     abstract Runnable limitLockWaits();
 
     /** The end of a where clause that makes the transaction's commit durable, whatever the session's settings. */
-    abstract String durably();
+    abstract String durableCommitClause();
 
     /** The clause that makes an insert do nothing if its key exists. */
-    abstract String ifAbsent();
+    abstract String ifAbsentClause();
 
     /** The expression for a row's age in milliseconds. */
-    abstract String age();
+    abstract String ageExpression();
 
     /** Returns the name of the branch's method; empty if it has no record or only a tombstone. */
     final Optional<String> methodName(BranchKey key) {
@@ -136,7 +136,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 .query(
                         "select name from " + table + " where " + KEY + " and coordinator = ? and name <> ''",
                         (row, number) -> row.getString(1),
-                        with(key, owner.clusterOf(key)))
+                        keyParameters(key, owner.clusterOf(key)))
                 .stream()
                 .findFirst();
     }
@@ -145,19 +145,19 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     final void insertTombstone(BranchKey key) {
         jdbc.update(
                 "insert into " + table + " " + COLUMNS
-                        + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true" + durably()
-                        + " " + ifAbsent(),
-                with(key, owner.clusterOf(key)));
+                        + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true" + durableCommitClause()
+                        + " " + ifAbsentClause(),
+                keyParameters(key, owner.clusterOf(key)));
     }
 
     /** Inserts the branch's fence row unless it has one. */
-    abstract void insertFenceRow(BranchKey key, State end);
+    abstract void insertFenceRow(BranchKey key, State finalState);
 
     /** Inserts a fence row; {@code onConflict} ends the statement. */
-    final void insertFenceRow(BranchKey key, State end, String onConflict) {
+    final void insertFenceRow(BranchKey key, State finalState, String onConflict) {
         jdbc.update(
                 "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?) " + onConflict,
-                with(key, owner.clusterOf(key), end.fenceKind()));
+                keyParameters(key, owner.clusterOf(key), finalState.fenceKind()));
     }
 
     /** Returns the state of the branch's record; with {@code lock}, once no other transaction holds it. */
@@ -167,7 +167,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                         "select state from " + table + " where " + KEY + " and coordinator = ?"
                                 + (lock ? " for update" : ""),
                         (row, number) -> State.valueOf(row.getString(1).toUpperCase(Locale.ROOT)),
-                        with(key, owner.clusterOf(key)))
+                        keyParameters(key, owner.clusterOf(key)))
                 .stream()
                 .findFirst();
     }
@@ -187,7 +187,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     final void setTried(BranchKey key, @Nullable String arguments, @Nullable String result) {
         jdbc.update(
                 "update " + table + " set state = 'tried', arguments = coalesce(?, arguments), result = ? where " + KEY
-                        + durably(),
+                        + durableCommitClause(),
                 arguments,
                 result,
                 key.transaction().value(),
@@ -205,13 +205,13 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** Lists the open branches. Failing ones come last, so that they cannot crowd out the others. */
-    final List<Open> open() {
+    final List<OpenRecord> listOpen() {
         return jdbc.query(
-                "select transaction_id, branch, coordinator, timeout_ms, failures, resolution, " + age()
+                "select transaction_id, branch, coordinator, timeout_ms, failures, resolution, " + ageExpression()
                         + " as age from " + table
                         + " where " + OPEN + " and participant = ? order by failures, transaction_id limit "
                         + MAX_LISTED,
-                (row, number) -> new Open(
+                (row, number) -> new OpenRecord(
                         new PreparedBranch(
                                 owner.key(
                                         row.getString("coordinator"),
@@ -225,25 +225,25 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
-    final String lockOpen(State end) {
-        return "select name, arguments, result, (failures > 0 or " + age() + " > " + OVERDUE_MILLIS
+    final String lockOpenSql(State finalState) {
+        return "select name, arguments, result, (failures > 0 or " + ageExpression() + " > " + OVERDUE_MILLIS
                 + ") as overdue from " + table + " where " + KEY + " and coordinator = ? and "
-                + (end == State.CONFIRMED ? IS_TRIED : IS_OPEN) + " for update";
+                + (finalState == State.CONFIRMED ? IS_TRIED : IS_OPEN) + " for update";
     }
 
     /** The update that closes a record. It drops the values, which may be personal data. */
-    final String closeRow(State end) {
-        return "update " + table + " set state = '" + end.text()
-                + "', arguments = null, result = null, last_error = null where " + KEY + durably();
+    final String closeRowSql(State finalState) {
+        return "update " + table + " set state = '" + finalState.text()
+                + "', arguments = null, result = null, last_error = null where " + KEY + durableCommitClause();
     }
 
     /** The query for the fence's tombstone of a request; its parameters are a key's. */
-    final String findTombstone() {
+    final String findTombstoneSql() {
         return "select 1 from " + fence + " where " + KEY + " and kind = 'tombstone'";
     }
 
     /** The query for the keys that {@link #purge} deletes; its parameters are the participant and the bound. */
-    final String findPurgeable(int limit) {
+    final String findPurgeableSql(int limit) {
         return "select transaction_id, branch, participant from " + table
                 + " t where participant = ? and transaction_id < ?"
                 + " and not " + OPEN + " and not exists (select 1 from " + fence
@@ -251,7 +251,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 + " and f.branch = t.branch and f.participant = t.participant) order by transaction_id limit " + limit;
     }
 
-    static Call call(ResultSet row, int number) throws SQLException {
+    static Call mapCall(ResultSet row, int number) throws SQLException {
         return new Call(
                 row.getString("name"), row.getString("arguments"), row.getString("result"), row.getBoolean("overdue"));
     }
@@ -261,9 +261,9 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** Returns the parameters of {@link #KEY}, followed by further ones. */
-    final Object[] with(BranchKey key, Object... further) {
+    final Object[] keyParameters(BranchKey key, Object... extra) {
         return Stream.concat(
-                        Stream.of(key.transaction().value(), key.branch().value(), participant()), Stream.of(further))
+                        Stream.of(key.transaction().value(), key.branch().value(), participant()), Stream.of(extra))
                 .toArray();
     }
 }

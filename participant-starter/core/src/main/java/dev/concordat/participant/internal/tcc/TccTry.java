@@ -58,7 +58,7 @@ final class TccTry {
             guardIfLocked();
             PersistenceContexts contexts = PersistenceContexts.suspend(call.getArguments());
             try {
-                result = method.external() ? external(arguments, contexts) : local(arguments, contexts);
+                result = method.external() ? runExternal(arguments, contexts) : runLocal(arguments, contexts);
             } finally {
                 contexts.resume();
             }
@@ -71,14 +71,14 @@ final class TccTry {
             resource.scan().expectOpenBranch();
         }
         if (method.confirm() == null) {
-            resource.group().tried(enlistment.branch(), method.name());
+            resource.group().recordTry(enlistment.branch(), method.name());
         }
         enlistment.prepared();
         return result;
     }
 
-    private @Nullable Object local(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
-        return database.<@Nullable Object, Throwable>asTry(definition(), status -> {
+    private @Nullable Object runLocal(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+        return database.<@Nullable Object, Throwable>inTryTransaction(definition(), status -> {
             insert(State.TRIED, arguments);
             Object result = proceed(status, arguments, contexts);
             // The method itself may have acquired the first lock.
@@ -89,13 +89,13 @@ final class TccTry {
     }
 
     /** The record's lock is held during the call, so that a cancel cannot run before the effect that it undoes. */
-    private @Nullable Object external(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
-        database.independently(TccDatabase.NEW, status -> {
+    private @Nullable Object runExternal(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
+        database.inIndependentTransaction(TccDatabase.REQUIRES_NEW, status -> {
             insert(State.TRYING, arguments);
             mayHaveCommitted = true;
             return true;
         });
-        return database.<@Nullable Object, Throwable>independently(definition(), status -> {
+        return database.<@Nullable Object, Throwable>inIndependentTransaction(definition(), status -> {
             if (database.store().state(enlistment.branch(), true).orElse(null) != State.TRYING) {
                 throw refused("it was cancelled before its try began");
             }
@@ -113,7 +113,7 @@ final class TccTry {
     }
 
     private void insert(State state, StoredArguments arguments) {
-        String column = TccValues.limited(method, arguments.format());
+        String column = TccValues.checkLength(method, arguments.format());
 
         if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, column))) {
             throw refused("it has already been cancelled or tried; this call is late or a duplicate");
@@ -154,7 +154,7 @@ final class TccTry {
         }
         return after.equals(before.texts())
                 ? null
-                : TccValues.limited(method, new StoredArguments(after, before.context()).format());
+                : TccValues.checkLength(method, new StoredArguments(after, before.context()).format());
     }
 
     private TransactionDefinition definition() {

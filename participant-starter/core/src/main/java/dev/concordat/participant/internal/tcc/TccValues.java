@@ -40,7 +40,7 @@ final class TccValues {
     @Nullable
     String writeResult(TccMethod method, @Nullable Object result) {
         return method.storesResult()
-                ? limited(method, write(method, method.method().getParameterCount(), result, "result"))
+                ? checkLength(method, write(method, method.method().getParameterCount(), result, "result"))
                 : null;
     }
 
@@ -71,7 +71,7 @@ final class TccValues {
     }
 
     /** Uses the first mapper that reads the value back unchanged, because a handler must get what the try had. */
-    private String write(TccMethod method, int index, @Nullable Object value, String what) {
+    private String write(TccMethod method, int index, @Nullable Object value, String label) {
         Type type = method.valueType(index);
         Optional<String> difference = Optional.empty();
         RuntimeException failure = null;
@@ -89,13 +89,13 @@ final class TccValues {
             }
         }
         if (difference.isPresent()) {
-            throw new IllegalArgumentException("The " + what + " of the TCC branch '" + method.name()
+            throw new IllegalArgumentException("The " + label + " of the TCC branch '" + method.name()
                     + "' cannot be stored as JSON without a change: " + difference.get()
                     + " at its handlers. Use an id or a record, declare the exact type, or make the class round-trip"
                     + " with @JsonProperty on its fields and @JsonTypeInfo for subclasses");
         }
         throw new IllegalArgumentException(
-                "The " + what + " of the TCC branch '" + method.name() + "' cannot be stored as JSON and read back as "
+                "The " + label + " of the TCC branch '" + method.name() + "' cannot be stored as JSON and read back as "
                         + type.getTypeName() + ". Use ids, records or other plain values",
                 failure);
     }
@@ -109,7 +109,7 @@ final class TccValues {
         return ValueComparison.difference(name, value, copy);
     }
 
-    static String limited(TccMethod method, String text) {
+    static String checkLength(TccMethod method, String text) {
         if (text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("The arguments or the result of the TCC branch '" + method.name()
                     + "' exceed " + MAX_LENGTH + " characters of JSON. Store the data in a table and pass its id");

@@ -59,7 +59,7 @@ final class ValueComparison {
             return Optional.empty();
         }
         if (value == null || copy == null) {
-            return arrives(path, copy == null ? "as null" : "with a value instead of null");
+            return mismatch(path, copy == null ? "as null" : "with a value instead of null");
         }
         Object original = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
         if (original instanceof String || original instanceof Number) {
@@ -86,10 +86,10 @@ final class ValueComparison {
         if (value instanceof SortedMap<?, ?> map
                 && copy instanceof SortedMap<?, ?> other
                 && isReordered(map.keySet(), other.keySet())) {
-            return arrives(path, "in another order");
+            return mismatch(path, "in another order");
         }
         if (value instanceof SortedSet<?> set && copy instanceof SortedSet<?> other && isReordered(set, other)) {
-            return arrives(path, "in another order");
+            return mismatch(path, "in another order");
         }
         return (value instanceof Collection || value instanceof Map)
                         && value.getClass() == copy.getClass()
@@ -104,7 +104,7 @@ final class ValueComparison {
 
     /** The fields of any other collection class are its storage, which may differ for equal elements. */
     private static boolean extendsJdkImplementation(Class<?> type) {
-        return isOfJdk(type)
+        return isJdkClass(type)
                 ? type != Object.class && !Modifier.isAbstract(type.getModifiers())
                 : extendsJdkImplementation(Objects.requireNonNull(type.getSuperclass()));
     }
@@ -112,7 +112,7 @@ final class ValueComparison {
     private Optional<String> compareObjects(String path, Object value, Object copy) {
         if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
             return map.keySet().equals(other.keySet())
-                    ? first(
+                    ? firstDifference(
                             map.entrySet().stream(),
                             entry -> compare(path + "[*]", entry.getValue(), other.get(entry.getKey())))
                     : compareUnordered(path, map.entrySet(), other.entrySet());
@@ -135,18 +135,18 @@ final class ValueComparison {
         if (value instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
             return compare(path, reference.get(), other.get());
         }
-        boolean opaque = isOfJdk(value.getClass()) || value instanceof Enum;
+        boolean opaque = isJdkClass(value.getClass()) || value instanceof Enum;
         if (opaque && isEqual(value, copy)) {
             return Optional.empty();
         }
         if (value.getClass() != copy.getClass()) {
-            return arrives(
+            return mismatch(
                     path,
                     "as " + copy.getClass().getTypeName() + " instead of "
                             + value.getClass().getTypeName());
         }
         if (opaque) {
-            return arrives(path, DEFAULTS.contains(copy.toString()) ? "as '" + copy + "'" : "with another value");
+            return mismatch(path, DEFAULTS.contains(copy.toString()) ? "as '" + copy + "'" : "with another value");
         }
         return compareFields(path, value, copy);
     }
@@ -154,7 +154,7 @@ final class ValueComparison {
     private Optional<String> compareFields(String path, Object value, Object copy) {
         List<Field> fields = new ArrayList<>();
         ReflectionUtils.doWithFields(value.getClass(), fields::add, ValueComparison::holdsData);
-        return first(fields.stream(), field -> compareField(path, field, value, copy));
+        return firstDifference(fields.stream(), field -> compareField(path, field, value, copy));
     }
 
     private Optional<String> compareField(String path, Field field, Object value, Object copy) {
@@ -172,7 +172,7 @@ final class ValueComparison {
 
     private Optional<String> compareOrdered(String path, @Nullable Object[] elements, @Nullable Object[] copies) {
         return compareSizes(path, elements.length, copies.length)
-                .or(() -> first(
+                .or(() -> firstDifference(
                         IntStream.range(0, elements.length).boxed(),
                         i -> compare(path + "[" + i + "]", elements[i], copies[i])));
     }
@@ -181,7 +181,7 @@ final class ValueComparison {
         Map<@Nullable Object, @Nullable Object> unmatched = new LinkedHashMap<>();
         byFingerprint(copies).forEach(copy -> unmatched.put(copy, copy));
         return compareSizes(path, elements.size(), copies.size())
-                .or(() -> first(byFingerprint(elements), element -> removeMatch(path + "[*]", element, unmatched)));
+                .or(() -> firstDifference(byFingerprint(elements), element -> removeMatch(path + "[*]", element, unmatched)));
     }
 
     /** Puts the elements of equal sets in a similar order, so that one without {@code equals} finds its match early. */
@@ -208,7 +208,7 @@ final class ValueComparison {
         if (unmatched.containsKey(element)) {
             return compare(path, element, unmatched.remove(element));
         }
-        Optional<String> difference = arrives(path, "with another value");
+        Optional<String> difference = mismatch(path, "with another value");
         for (Object candidate : unmatched.keySet()) {
             difference = compare(path, element, candidate);
             if (difference.isEmpty()) {
@@ -219,8 +219,8 @@ final class ValueComparison {
         return difference;
     }
 
-    private static Optional<String> compareSizes(String path, int size, int ofCopy) {
-        return size == ofCopy ? Optional.empty() : arrives(path, "with " + ofCopy + " elements instead of " + size);
+    private static Optional<String> compareSizes(String path, int size, int copySize) {
+        return size == copySize ? Optional.empty() : mismatch(path, "with " + copySize + " elements instead of " + size);
     }
 
     private static boolean isEqual(Object value, Object copy) {
@@ -252,22 +252,22 @@ final class ValueComparison {
                 && !field.isSynthetic()
                 && !field.getName().startsWith("$")
                 && !field.getName().startsWith("_persistence_")
-                && !isOfJdk(field.getDeclaringClass())
+                && !isJdkClass(field.getDeclaringClass())
                 && !(Modifier.isTransient(field.getModifiers())
                         && field.getDeclaringClass().getName().startsWith("org.springframework."))
                 && field.trySetAccessible();
     }
 
-    private static boolean isOfJdk(Class<?> type) {
+    private static boolean isJdkClass(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
     }
 
-    private static <T extends @Nullable Object> Optional<String> first(
+    private static <T extends @Nullable Object> Optional<String> firstDifference(
             Stream<T> parts, Function<T, Optional<String>> comparison) {
         return parts.map(comparison).flatMap(Optional::stream).findFirst();
     }
 
-    private static Optional<String> arrives(String path, String how) {
-        return Optional.of(path + " would arrive " + how);
+    private static Optional<String> mismatch(String path, String description) {
+        return Optional.of(path + " would arrive " + description);
     }
 }

@@ -24,28 +24,28 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  */
 public final class AsyncPostProcessor implements BeanPostProcessor {
 
-    private static final String HANDED_OVER = AsyncPostProcessor.class.getName();
+    private static final String SNAPSHOT_ATTRIBUTE = AsyncPostProcessor.class.getName();
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof Advised advised) {
-            lookFor(advised, name);
+            instrument(advised, name);
         }
         return bean;
     }
 
     /** Also searches nested proxies, which occur if the order of {@code @EnableAsync} was changed. */
-    private static void lookFor(Advised advised, String name) {
+    private static void instrument(Advised advised, String name) {
         Advisor[] advisors = advised.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
             if (advisors[i].getAdvice() instanceof AsyncExecutionInterceptor
-                    && (i == 0 || !(advisors[i - 1].getAdvice() instanceof HandingOver))) {
+                    && (i == 0 || !(advisors[i - 1].getAdvice() instanceof CaptureInterceptor))) {
                 surround(advised, name, advisors[i], i);
                 break;
             }
         }
         if (AopProxyUtils.getSingletonTarget(advised) instanceof Advised inner) {
-            lookFor(inner, name);
+            instrument(inner, name);
         }
     }
 
@@ -55,21 +55,21 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
                     + "' has a frozen @Async proxy, so global transactions cannot be propagated through it. Do"
                     + " not set 'frozen' on the proxy, or give up atomicity with concordat.enabled=false");
         }
-        Pointcut same = async instanceof PointcutAdvisor withPointcut ? withPointcut.getPointcut() : Pointcut.TRUE;
-        advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(same, new TakingUp()));
-        advised.addAdvisor(position, new DefaultPointcutAdvisor(same, new HandingOver()));
+        Pointcut pointcut = async instanceof PointcutAdvisor withPointcut ? withPointcut.getPointcut() : Pointcut.TRUE;
+        advised.addAdvisor(position + 1, new DefaultPointcutAdvisor(pointcut, new RestoreInterceptor()));
+        advised.addAdvisor(position, new DefaultPointcutAdvisor(pointcut, new CaptureInterceptor()));
     }
 
     /** Captures the context on the caller's thread. */
-    private static final class HandingOver implements MethodInterceptor {
+    private static final class CaptureInterceptor implements MethodInterceptor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             Optional<ContextSnapshot> captured = ContextSnapshot.capture();
-            if (captured.isEmpty() || !(call instanceof ProxyMethodInvocation carrier)) {
+            if (captured.isEmpty() || !(call instanceof ProxyMethodInvocation invocation)) {
                 return call.proceed();
             }
-            carrier.setUserAttribute(HANDED_OVER, captured.get());
+            invocation.setUserAttribute(SNAPSHOT_ATTRIBUTE, captured.get());
             // Unbind the scope, so that only this advisor propagates it and a thread started now does not count as a
             // stray thread.
             BranchScope.Binding outside = BranchScope.bindNone();
@@ -89,21 +89,21 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
     }
 
     /** Restores the context on the thread that runs the method. */
-    private static final class TakingUp implements MethodInterceptor {
+    private static final class RestoreInterceptor implements MethodInterceptor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            Object handed =
-                    call instanceof ProxyMethodInvocation carrier ? carrier.getUserAttribute(HANDED_OVER) : null;
-            if (!(handed instanceof ContextSnapshot handOver)) {
+            Object attribute =
+                    call instanceof ProxyMethodInvocation invocation ? invocation.getUserAttribute(SNAPSHOT_ATTRIBUTE) : null;
+            if (!(attribute instanceof ContextSnapshot snapshot)) {
                 return call.proceed();
             }
-            BranchScope.Binding binding = handOver.beginTask();
+            BranchScope.Binding binding = snapshot.beginTask();
             try {
                 return call.proceed();
             } catch (Throwable thrown) {
                 if (!Future.class.isAssignableFrom(call.getMethod().getReturnType())) {
-                    handOver.failed(thrown);
+                    snapshot.onUncaughtFailure(thrown);
                 }
                 throw thrown;
             } finally {

@@ -28,10 +28,10 @@ public final class BulkheadPostProcessor implements BeanPostProcessor {
 
     @SuppressWarnings({"rawtypes", "unchecked"}) // Resilience4j declares the raw type.
     private static void add(InstanceProperties properties) {
-        Class<? extends ContextPropagator>[] present = properties.getContextPropagators();
-        List<Class<? extends ContextPropagator>> before = present == null ? List.of() : Arrays.asList(present);
-        if (!before.contains(BranchScopePropagator.class)) {
-            properties.setContextPropagators(Stream.concat(before.stream(), Stream.of(BranchScopePropagator.class))
+        Class<? extends ContextPropagator>[] configured = properties.getContextPropagators();
+        List<Class<? extends ContextPropagator>> existing = configured == null ? List.of() : Arrays.asList(configured);
+        if (!existing.contains(BranchScopePropagator.class)) {
+            properties.setContextPropagators(Stream.concat(existing.stream(), Stream.of(BranchScopePropagator.class))
                     .toArray(Class[]::new));
         }
     }

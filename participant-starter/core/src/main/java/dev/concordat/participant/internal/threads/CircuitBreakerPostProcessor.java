@@ -32,7 +32,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
         factory.setProxyTargetClass(true);
         factory.addAdvice((MethodInterceptor) call -> {
             Object result = call.proceed();
-            return result instanceof CircuitBreaker breaker ? new Carrying(breaker) : result;
+            return result instanceof CircuitBreaker breaker ? new PropagatingCircuitBreaker(breaker) : result;
         });
         try {
             return factory.getProxy(bean.getClass().getClassLoader());
@@ -46,28 +46,28 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
         }
     }
 
-    private record Carrying(CircuitBreaker target) implements CircuitBreaker {
+    private record PropagatingCircuitBreaker(CircuitBreaker target) implements CircuitBreaker {
 
         @Override
         public <T> T run(Supplier<T> work) {
-            return carrying(work, target::run);
+            return runWithContext(work, target::run);
         }
 
         @Override
         public <T> T run(Supplier<T> work, Function<@Nullable Throwable, T> fallback) {
-            return carrying(work, carried -> target.run(carried, fallback));
+            return runWithContext(work, wrapped -> target.run(wrapped, fallback));
         }
 
         /** An open breaker or a full pool never starts the work, and the decision must not wait for it then. */
-        private static <T> T carrying(Supplier<T> work, Function<Supplier<T>, T> breaker) {
+        private static <T> T runWithContext(Supplier<T> work, Function<Supplier<T>, T> breaker) {
             Optional<ContextSnapshot> captured = ContextSnapshot.capture();
             if (captured.isEmpty()) {
                 return breaker.apply(work);
             }
-            ContextSnapshot handOver = captured.get();
+            ContextSnapshot snapshot = captured.get();
             try {
                 return breaker.apply(() -> {
-                    BranchScope.Binding binding = handOver.beginTask();
+                    BranchScope.Binding binding = snapshot.beginTask();
                     try {
                         return work.get();
                     } finally {
@@ -75,7 +75,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
                     }
                 });
             } finally {
-                handOver.drop();
+                snapshot.drop();
             }
         }
     }

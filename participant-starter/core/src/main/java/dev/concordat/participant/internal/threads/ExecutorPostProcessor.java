@@ -38,28 +38,28 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     }
 
     /** Applies the starter's decorator around the executor's existing one. */
-    private record Decoration(TaskDecorator ours, @Nullable TaskDecorator present) implements TaskDecorator {
+    private record ChainedDecorator(TaskDecorator outer, @Nullable TaskDecorator existing) implements TaskDecorator {
         @Override
         public Runnable decorate(Runnable task) {
-            return ours.decorate(present == null ? task : present.decorate(task));
+            return outer.decorate(existing == null ? task : existing.decorate(task));
         }
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ThreadPoolTaskScheduler scheduler) {
-            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::wrapScheduled);
         } else if (bean instanceof SimpleAsyncTaskScheduler scheduler) {
-            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
-            return excluded.get().contains(name) ? bean : markingWhatIsScheduled(scheduler);
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::wrapScheduled);
+            return excluded.get().contains(name) ? bean : wrapScheduledTasks(scheduler);
         } else if (bean instanceof ConcurrentTaskScheduler scheduler) {
-            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::wrapScheduled);
         } else if (bean instanceof ThreadPoolTaskExecutor executor) {
-            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
         } else if (bean instanceof SimpleAsyncTaskExecutor executor) {
-            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
         } else if (bean instanceof ConcurrentTaskExecutor executor) {
-            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
         }
         return bean;
     }
@@ -68,29 +68,29 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
      * Wraps tasks when they are scheduled. This scheduler calls its decorator only when a task is due, on a thread
      * without the scope.
      */
-    private static Object markingWhatIsScheduled(SimpleAsyncTaskScheduler scheduler) {
+    private static Object wrapScheduledTasks(SimpleAsyncTaskScheduler scheduler) {
         ProxyFactory factory = new ProxyFactory(scheduler);
         factory.setProxyTargetClass(true);
         factory.addAdvice((MethodInterceptor) call -> {
             @Nullable Object[] arguments = call.getArguments();
             if (call.getMethod().getName().startsWith("schedule") && arguments[0] instanceof Runnable task) {
-                arguments[0] = PropagatingExecutor.later(task);
+                arguments[0] = PropagatingExecutor.wrapScheduled(task);
             }
             return call.proceed();
         });
         return factory.getProxy();
     }
 
-    private void decorate(Object executor, String name, Consumer<TaskDecorator> setter, TaskDecorator ours) {
+    private void decorate(Object executor, String name, Consumer<TaskDecorator> setter, TaskDecorator outer) {
         if (excluded.get().contains(name)) {
             LOG.info(
                     "An executor does not propagate global transactions because it is"
                             + " listed in concordat.threads.excluded-executors, executor={}",
                     name);
         }
-        TaskDecorator present;
+        TaskDecorator existing;
         try {
-            present = (TaskDecorator) new DirectFieldAccessor(executor).getPropertyValue("taskDecorator");
+            existing = (TaskDecorator) new DirectFieldAccessor(executor).getPropertyValue("taskDecorator");
         } catch (BeansException e) {
             LOG.warn(
                     "An executor does not propagate global transactions because"
@@ -99,9 +99,9 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
                     e);
             return;
         }
-        if (!(present instanceof Decoration)) {
+        if (!(existing instanceof ChainedDecorator)) {
             setter.accept(
-                    new Decoration(excluded.get().contains(name) ? ExecutorPostProcessor::outside : ours, present));
+                    new ChainedDecorator(excluded.get().contains(name) ? ExecutorPostProcessor::withoutTransaction : outer, existing));
             LOG.debug("Decorated an executor, executor={}", name);
         }
     }
@@ -110,13 +110,13 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
      * Runs a task outside any scope. Otherwise, writes would be rejected on a thread that an excluded executor starts
      * inside a transaction.
      */
-    private static Runnable outside(Runnable task) {
+    private static Runnable withoutTransaction(Runnable task) {
         return () -> {
-            BranchScope.Binding none = BranchScope.bindNone();
+            BranchScope.Binding binding = BranchScope.bindNone();
             try {
                 task.run();
             } finally {
-                none.close();
+                binding.close();
             }
         };
     }

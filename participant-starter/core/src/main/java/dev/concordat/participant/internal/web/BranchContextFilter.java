@@ -36,7 +36,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private final Function<BranchScope, @Nullable String> refusals;
     private final Withdrawal withdrawal;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
-    private final RequestForwarder passingOn;
+    private final RequestForwarder forwarder;
 
     /**
      * Creates a filter that never forwards requests. {@code refusals} returns why no branch can currently begin in a
@@ -44,11 +44,11 @@ public final class BranchContextFilter extends OncePerRequestFilter {
      */
     public BranchContextFilter(
             ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
-        this(participant, ClusterLookup.only(ClusterIds.STANDARD), refusals, withdrawal, "alone", Holders.NONE);
+        this(participant, ClusterLookup.only(ClusterIds.STANDARD), refusals, withdrawal, "alone", HolderLocator.NONE);
     }
 
     /**
-     * Creates a filter. {@code holders} finds the instance that holds the local transaction of an earlier call, and
+     * Creates a filter. {@code holderLocator} finds the instance that holds the local transaction of an earlier call, and
      * {@code instance} is the name of this instance.
      */
     public BranchContextFilter(
@@ -57,12 +57,12 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             Function<BranchScope, @Nullable String> refusals,
             Withdrawal withdrawal,
             String instance,
-            Holders holders) {
+            HolderLocator holderLocator) {
         this.participant = participant;
         this.clusters = clusters;
         this.refusals = refusals;
         this.withdrawal = withdrawal;
-        this.passingOn = new RequestForwarder(instance, holders);
+        this.forwarder = new RequestForwarder(instance, holderLocator);
     }
 
     /** Sets where called methods acquire locks, and returns this filter. */
@@ -98,7 +98,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             wrapped = openReadOnly(request, response);
         } else {
             TransactionHeader header = header(request, response);
-            if (header == null || passingOn.answers(request, response, header)) {
+            if (header == null || forwarder.forwardOrReject(request, response, header)) {
                 return;
             }
             wrapped = open(header, response);
@@ -111,7 +111,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private static BranchesResponse openReadOnly(HttpServletRequest request, HttpServletResponse response) {
         ReadOnlyHeader marker = ReadOnlyHeader.parse(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
-        return new BranchesResponse(response, scope, new BranchesAnswer(scope, Withdrawal.NONE, true), false);
+        return new BranchesResponse(response, scope, new BranchesHeaderBuilder(scope, Withdrawal.NONE, true), false);
     }
 
     private static @Nullable TransactionHeader header(HttpServletRequest request, HttpServletResponse response)
@@ -157,16 +157,16 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         return new BranchesResponse(
                 response,
                 scope,
-                new BranchesAnswer(scope, withdrawal, header.redirectsReported()),
+                new BranchesHeaderBuilder(scope, withdrawal, header.redirectsReported()),
                 header.acceptsCompactBranches());
     }
 
     /**
-     * {@code given} is the response to pass down the chain: the starter's wrapper or, in an async dispatch, the
+     * {@code chainResponse} is the response to pass down the chain: the starter's wrapper or, in an async dispatch, the
      * wrappers that inner filters have put around it.
      */
     private static void run(
-            HttpServletRequest request, BranchesResponse response, HttpServletResponse given, FilterChain chain)
+            HttpServletRequest request, BranchesResponse response, HttpServletResponse chainResponse, FilterChain chain)
             throws ServletException, IOException {
         BranchScope.Binding binding = response.scope().bind();
         boolean returned = false;
@@ -174,13 +174,13 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             WebAsyncUtils.getAsyncManager(request)
                     .registerCallableInterceptor(
                             BranchContextFilter.class,
-                            new ScopedCallable(response.scope(), response.answer()::workWasSeen));
-            chain.doFilter(request, given);
+                            new ScopedCallable(response.scope(), response.headerBuilder()::markContextPropagated));
+            chain.doFilter(request, chainResponse);
             returned = true;
         } finally {
             binding.close();
             if (request.isAsyncStarted()) {
-                response.answer().goesOnElsewhere();
+                response.headerBuilder().markAsync();
             } else {
                 response.finish(!returned, problem(request));
             }

@@ -38,7 +38,7 @@ final class BranchesAsyncContext implements AsyncContext {
     @Override
     public void start(Runnable work) {
         delegate.start(() -> {
-            response.answer().workWasSeen();
+            response.headerBuilder().markContextPropagated();
             BranchScope.Binding binding = response.scope().bind();
             try {
                 work.run();
@@ -87,8 +87,8 @@ final class BranchesAsyncContext implements AsyncContext {
     }
 
     @Override
-    public void addListener(AsyncListener listener, ServletRequest request, ServletResponse given) {
-        delegate.addListener(listener, request, given);
+    public void addListener(AsyncListener listener, ServletRequest request, ServletResponse servletResponse) {
+        delegate.addListener(listener, request, servletResponse);
     }
 
     @Override

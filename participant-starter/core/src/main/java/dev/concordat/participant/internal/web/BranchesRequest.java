@@ -28,22 +28,22 @@ final class BranchesRequest extends HttpServletRequestWrapper {
     }
 
     @Override
-    public AsyncContext startAsync(ServletRequest request, ServletResponse given) {
-        AsyncContext started = super.startAsync(request, given);
+    public AsyncContext startAsync(ServletRequest request, ServletResponse servletResponse) {
+        AsyncContext context = super.startAsync(request, servletResponse);
         // Record this immediately, because the work may finish before the handler returns.
-        response.answer().goesOnElsewhere();
+        response.headerBuilder().markAsync();
         if (response.scope().isReadOnly()) {
             // An enlisted call needs no listener: its caller treats a response without the branch list as lost.
-            started.addListener(new ContainerErrorListener(response));
+            context.addListener(new ContainerErrorListener(response));
         }
-        return new BranchesAsyncContext(started, response);
+        return new BranchesAsyncContext(context, response);
     }
 
     /** A container throws if the request is not asynchronous; the request of {@code MockMvc} returns null. */
     @Override
     public @Nullable AsyncContext getAsyncContext() {
-        AsyncContext started = super.getAsyncContext();
-        return started == null ? null : new BranchesAsyncContext(started, response);
+        AsyncContext context = super.getAsyncContext();
+        return context == null ? null : new BranchesAsyncContext(context, response);
     }
 
     /** Reports a rejected write even if the handler never completes the request. */

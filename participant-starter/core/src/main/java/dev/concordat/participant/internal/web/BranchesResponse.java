@@ -26,19 +26,19 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     private final ContentCachingResponseWrapper buffer;
     private final BranchScope scope;
-    private final BranchesAnswer answer;
+    private final BranchesHeaderBuilder headerBuilder;
     private final boolean compactAccepted;
 
-    BranchesResponse(HttpServletResponse response, BranchScope scope, BranchesAnswer answer, boolean compactAccepted) {
-        this(new ContentCachingResponseWrapper(response), scope, answer, compactAccepted);
+    BranchesResponse(HttpServletResponse response, BranchScope scope, BranchesHeaderBuilder headerBuilder, boolean compactAccepted) {
+        this(new ContentCachingResponseWrapper(response), scope, headerBuilder, compactAccepted);
     }
 
     private BranchesResponse(
-            ContentCachingResponseWrapper buffer, BranchScope scope, BranchesAnswer answer, boolean compactAccepted) {
+            ContentCachingResponseWrapper buffer, BranchScope scope, BranchesHeaderBuilder headerBuilder, boolean compactAccepted) {
         super(buffer);
         this.buffer = buffer;
         this.scope = scope;
-        this.answer = answer;
+        this.headerBuilder = headerBuilder;
         this.compactAccepted = compactAccepted;
     }
 
@@ -56,8 +56,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         return scope;
     }
 
-    BranchesAnswer answer() {
-        return answer;
+    BranchesHeaderBuilder headerBuilder() {
+        return headerBuilder;
     }
 
     /**
@@ -72,9 +72,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             resetBuffer();
             return;
         }
-        if (!replace(getStatus())) {
+        if (!replaceIfRefused(getStatus())) {
             writeHeader(false, getStatus(), problem);
-            announceLength();
+            copyContentLength();
         }
         buffer.copyBodyToResponse();
     }
@@ -83,7 +83,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
      * Sets the length of a body that is not sent, as in a response to HEAD or a 304. The length of a body that is sent
      * comes from the buffer.
      */
-    private void announceLength() {
+    private void copyContentLength() {
         String length = getHeader(HttpHeaders.CONTENT_LENGTH);
         if (length != null && buffer.getContentSize() == 0) {
             getResponse().setContentLengthLong(Long.parseLong(length));
@@ -91,7 +91,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private void writeHeader(boolean failed, int status, @Nullable String problem) {
-        BranchesHeader branches = answer.header(failed, status, problem);
+        BranchesHeader branches = headerBuilder.header(failed, status, problem);
         boolean aborts = writeAbortHeader();
         if (!scope.isReadOnly()) {
             setHeader(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
@@ -103,7 +103,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private boolean writeAbortHeader() {
-        Optional<AbortCause> fatal = scope.branches().fatalCause();
+        Optional<AbortCause> fatal = scope.branches().globalAbortCause();
         fatal.ifPresent(cause -> setHeader(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()));
         return fatal.isPresent();
     }
@@ -116,14 +116,14 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     /** Replaces a response that must not be sent with an error; returns whether it did. */
-    private boolean replace(int status) throws IOException {
+    private boolean replaceIfRefused(int status) throws IOException {
         return scope.isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
     }
 
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
     private boolean refuseSuccessAfterRejectedWrite(int status) throws IOException {
         writeHeader(false, status, null);
-        Optional<AbortCause> rejected = scope.branches().fatalCause();
+        Optional<AbortCause> rejected = scope.branches().globalAbortCause();
         if (rejected.isEmpty() || status >= SC_BAD_REQUEST || isCommitted()) {
             return false;
         }
@@ -134,7 +134,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private boolean refuseRedirect(int status) throws IOException {
-        if (!answer.mustNotRedirect(status)) {
+        if (!headerBuilder.mustNotRedirect(status)) {
             return false;
         }
         reset();
@@ -167,7 +167,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     @Override
     public void sendRedirect(String location) throws IOException {
-        if (!replace(SC_FOUND)) {
+        if (!replaceIfRefused(SC_FOUND)) {
             writeHeader(false, SC_FOUND, null);
             resetBuffer();
             // Call this overload: outer wrappers, such as that of Spring's forwarded header filter, override only this
@@ -188,7 +188,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     @Override
     public void sendRedirect(String location, int status, boolean clearBuffer) throws IOException {
-        if (!replace(status)) {
+        if (!replaceIfRefused(status)) {
             writeHeader(false, status, null);
             super.sendRedirect(location, status, clearBuffer);
         }

@@ -60,10 +60,10 @@ public final class CallbackServlet extends HttpServlet {
         String call = request.getServletPath().substring(Callbacks.PATH.length() + 1);
         // Read one byte beyond the limit to detect an oversized body.
         byte[] body = request.getInputStream().readNBytes(Limits.MAX_BODY_BYTES + 1);
-        ResponseEntity<byte[]> answer = callbacks.call(call, request.getHeader(HttpHeaders.AUTHORIZATION), body);
-        response.setStatus(answer.getStatusCode().value());
-        response.setContentType(String.valueOf(answer.getHeaders().getContentType()));
-        byte[] text = answer.getBody();
+        ResponseEntity<byte[]> result = callbacks.handle(call, request.getHeader(HttpHeaders.AUTHORIZATION), body);
+        response.setStatus(result.getStatusCode().value());
+        response.setContentType(String.valueOf(result.getHeaders().getContentType()));
+        byte[] text = result.getBody();
         if (text != null) {
             response.setContentLength(text.length);
             response.getOutputStream().write(text);

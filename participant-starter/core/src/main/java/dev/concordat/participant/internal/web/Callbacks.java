@@ -70,9 +70,9 @@ public final class Callbacks {
     /**
      * Handles one callback.
      *
-     * @param call {@code prepare}, {@code commit} or {@code abort}
+     * @param action {@code prepare}, {@code commit} or {@code abort}
      */
-    ResponseEntity<byte[]> call(String call, @Nullable String authorization, byte[] body) {
+    ResponseEntity<byte[]> handle(String action, @Nullable String authorization, byte[] body) {
         if (!isAuthorized(authorization)) {
             return problem(new Problem(401, "unauthorized", "Unauthorized", "a bearer token is needed"));
         }
@@ -103,18 +103,18 @@ public final class Callbacks {
                             "Foreign cluster",
                             "this participant does not use that cluster; see its concordat.cluster-id and concordat.coordinator.clusters"));
         }
-        Order order = Order.valueOf(call.toUpperCase(Locale.ROOT));
-        boolean meantForAnother =
+        Order order = Order.valueOf(action.toUpperCase(Locale.ROOT));
+        boolean forOtherInstance =
                 request.instance() != null && !request.instance().equals(instance);
-        Map<BranchKey, OrderResult> answers =
-                meantForAnother ? phaseTwo.carryOutForAnother(order, branches) : phaseTwo.carryOut(order, branches);
-        return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json.writeBytes(response(answers)));
+        Map<BranchKey, OrderResult> orderResults =
+                forOtherInstance ? phaseTwo.executeForOtherInstance(order, branches) : phaseTwo.execute(order, branches);
+        return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json.writeBytes(response(orderResults)));
     }
 
-    private static CallbackResponse response(Map<BranchKey, OrderResult> answers) {
+    private static CallbackResponse response(Map<BranchKey, OrderResult> orderResults) {
         List<BranchResult> results = new ArrayList<>();
-        answers.forEach((key, answer) -> results.add(new BranchResult(
-                key.transaction().value(), key.branch().value(), answer.result().wireName(), answer.detail())));
+        orderResults.forEach((key, result) -> results.add(new BranchResult(
+                key.transaction().value(), key.branch().value(), result.result().wireName(), result.detail())));
         return new CallbackResponse(results);
     }
 
@@ -122,14 +122,14 @@ public final class Callbacks {
         if (tokens == null) {
             return true;
         }
-        boolean known = false;
+        boolean authorized = false;
         for (String token : tokens.get()) {
-            known |= authorization != null
+            authorized |= authorization != null
                     && MessageDigest.isEqual(
                             ("Bearer " + token).getBytes(StandardCharsets.UTF_8),
                             authorization.getBytes(StandardCharsets.UTF_8));
         }
-        return known;
+        return authorized;
     }
 
     private static ResponseEntity<byte[]> problem(Problem problem) {

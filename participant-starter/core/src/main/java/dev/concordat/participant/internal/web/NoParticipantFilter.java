@@ -12,7 +12,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
 /** Rejects the calls of a global transaction in an application that has no participant name and does not need one. */
 public final class NoParticipantFilter extends OncePerRequestFilter {
 
-    private static final Problem CANNOT = new Problem(
+    private static final Problem NOT_A_PARTICIPANT = new Problem(
             501,
             "no-participant",
             "Not a participant",
@@ -29,6 +29,6 @@ public final class NoParticipantFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         response.setHeader(BranchesHeader.NAME, "");
-        CANNOT.send(response);
+        NOT_A_PARTICIPANT.send(response);
     }
 }

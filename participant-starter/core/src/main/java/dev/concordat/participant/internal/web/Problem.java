@@ -12,12 +12,12 @@ record Problem(int status, String slug, String title, String detail) {
     static final String MEDIA_TYPE = "application/problem+json";
 
     /** Returns the problem of a read-only call that tried to write. */
-    static Problem rejectedWrite(String what) {
+    static Problem rejectedWrite(String cause) {
         return new Problem(
                 HttpStatus.CONFLICT.value(),
                 "branch-refused",
                 "Refused",
-                BranchScope.explainRejection(what).replaceAll("[^\\x20-\\x7e]", " "));
+                BranchScope.explainRejection(cause).replaceAll("[^\\x20-\\x7e]", " "));
     }
 
     byte[] json() {

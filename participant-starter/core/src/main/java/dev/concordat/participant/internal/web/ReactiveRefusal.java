@@ -50,12 +50,12 @@ public final class ReactiveRefusal implements WebFilter {
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
         ServerHttpResponse response = exchange.getResponse();
         response.beforeCommit(
-                () -> Mono.fromRunnable(() -> scope.branches().fatalCause().ifPresent(cause -> response.getHeaders()
+                () -> Mono.fromRunnable(() -> scope.branches().globalAbortCause().ifPresent(cause -> response.getHeaders()
                         .set(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()))));
         HttpMethod method = exchange.getRequest().getMethod();
         if (!SAFE.contains(method)) {
             scope.branches()
-                    .setFatal(new AbortCause(
+                    .setGlobalRollbackOnly(new AbortCause(
                             AbortHeader.UNLISTED_HOST,
                             "a " + method + " may write, and the service runs on Spring WebFlux, which must be replaced"
                                     + " with Spring MVC before it can participate"));

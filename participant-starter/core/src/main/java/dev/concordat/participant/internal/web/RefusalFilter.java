@@ -28,24 +28,24 @@ public final class RefusalFilter extends OncePerRequestFilter {
         try {
             chain.doFilter(request, response);
         } catch (ServletException | IOException | RuntimeException thrown) {
-            Optional<Refused> refused = Refused.in(thrown);
-            if (refused.isEmpty() || response.isCommitted() || !answer(request, response, refused.get())) {
+            Optional<RefusalResponse> refused = RefusalResponse.from(thrown);
+            if (refused.isEmpty() || response.isCommitted() || !respond(request, response, refused.get())) {
                 throw thrown;
             }
-            log.tell(refused.get());
+            log.warn(refused.get());
         }
     }
 
-    private static boolean answer(HttpServletRequest request, HttpServletResponse response, Refused refused)
+    private static boolean respond(HttpServletRequest request, HttpServletResponse response, RefusalResponse refusalResponse)
             throws IOException {
         if (BranchContextFilter.isInTransaction(request)) {
             response.resetBuffer();
-            refused.send(response);
+            refusalResponse.send(response);
             return true;
         }
-        if (refused.refusal().isOverload()) {
-            response.setHeader("Retry-After", Refused.RETRY_AFTER);
-            response.sendError(refused.status());
+        if (refusalResponse.refusal().isOverload()) {
+            response.setHeader("Retry-After", RefusalResponse.RETRY_AFTER);
+            response.sendError(refusalResponse.status());
             return true;
         }
         return false;

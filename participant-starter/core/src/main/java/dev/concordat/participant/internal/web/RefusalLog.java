@@ -8,22 +8,22 @@ import org.slf4j.LoggerFactory;
 final class RefusalLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
-    private static final long PAUSE_MILLIS = 10_000;
+    private static final long INTERVAL_MILLIS = 10_000;
 
-    private final AtomicLong untold = new AtomicLong();
-    private final AtomicLong next = new AtomicLong(Long.MIN_VALUE);
+    private final AtomicLong suppressed = new AtomicLong();
+    private final AtomicLong nextLogAt = new AtomicLong(Long.MIN_VALUE);
 
-    void tell(Refused refused) {
+    void warn(RefusalResponse refusalResponse) {
         long now = System.nanoTime() / 1_000_000;
-        long due = next.get();
-        if ((due == Long.MIN_VALUE || now >= due) && next.compareAndSet(due, now + PAUSE_MILLIS)) {
+        long due = nextLogAt.get();
+        if ((due == Long.MIN_VALUE || now >= due) && nextLogAt.compareAndSet(due, now + INTERVAL_MILLIS)) {
             LOG.warn(
                     "Refused work of a global transaction, status={}, sinceLastLine={}",
-                    refused.status(),
-                    untold.getAndSet(0),
-                    refused.refusal());
+                    refusalResponse.status(),
+                    suppressed.getAndSet(0),
+                    refusalResponse.refusal());
         } else {
-            untold.incrementAndGet();
+            suppressed.incrementAndGet();
         }
     }
 }

@@ -27,11 +27,11 @@ public final class RefusalResolver implements HandlerExceptionResolver, Ordered 
     @Override
     public @Nullable ModelAndView resolveException(
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception thrown) {
-        Optional<Refused> refused = Refused.in(thrown);
+        Optional<RefusalResponse> refused = RefusalResponse.from(thrown);
         if (!BranchContextFilter.isInTransaction(request) || refused.isEmpty() || response.isCommitted()) {
             return null;
         }
-        log.tell(refused.get());
+        log.warn(refused.get());
         try {
             refused.get().send(response);
         } catch (IOException e) {

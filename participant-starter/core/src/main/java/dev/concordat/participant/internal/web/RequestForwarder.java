@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.web;
 
-import dev.concordat.participant.internal.web.Holders.Holder;
+import dev.concordat.participant.internal.web.HolderLocator.Holder;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
@@ -37,10 +37,10 @@ final class RequestForwarder {
     private static final Logger LOG = LoggerFactory.getLogger(RequestForwarder.class);
     private static final int CONFLICT = 409;
     private static final int BAD_GATEWAY = 502;
-    private static final Duration CONNECT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /** Hop-by-hop headers, and headers that the forwarding client sets itself. */
-    private static final Set<String> NOT_PASSED_ON = Set.of(
+    private static final Set<String> EXCLUDED_HEADERS = Set.of(
             "connection",
             "content-length",
             "expect",
@@ -55,32 +55,32 @@ final class RequestForwarder {
             "http2-settings",
             "concordat-transaction");
 
-    private final String self;
-    private final Holders holders;
+    private final String instance;
+    private final HolderLocator holderLocator;
     /** Created on first use, because the client starts its own threads. */
     private final Supplier<HttpClient> client = SingletonSupplier.of(() -> HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(CONNECT)
+            .connectTimeout(CONNECT_TIMEOUT)
             .build());
 
-    /** {@code self} is the name of this instance. */
-    RequestForwarder(String self, Holders holders) {
-        this.self = self;
-        this.holders = holders;
+    /** {@code instance} is the name of this instance. */
+    RequestForwarder(String instance, HolderLocator holderLocator) {
+        this.instance = instance;
+        this.holderLocator = holderLocator;
     }
 
     /**
      * Forwards or rejects the call if another instance holds its transaction. Returns false if this instance must
      * handle the call.
      */
-    boolean answers(HttpServletRequest request, HttpServletResponse response, TransactionHeader header)
+    boolean forwardOrReject(HttpServletRequest request, HttpServletResponse response, TransactionHeader header)
             throws IOException {
-        boolean wanted = header.prepare() == PrepareMode.ON_REQUEST || holders.mayHold();
-        if (!wanted || holders.isHere(header.transaction())) {
+        boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || holderLocator.mayHold();
+        if (!mayBeHeld || holderLocator.isHeldLocally(header.transaction())) {
             return false;
         }
-        Optional<Holder> holder = holders.elsewhere(header.transaction());
+        Optional<Holder> holder = holderLocator.findRemoteHolder(header.transaction());
         if (holder.isEmpty()) {
             return false;
         }
@@ -92,26 +92,26 @@ final class RequestForwarder {
         } else if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
             refuse(response, holder.get(), "a WebSocket cannot be forwarded");
         } else {
-            passOn(request, response, header, holder.get(), base);
+            forward(request, response, header, holder.get(), base);
         }
         return true;
     }
 
-    private void passOn(
+    private void forward(
             HttpServletRequest request, HttpServletResponse response, TransactionHeader header, Holder holder, URI base)
             throws IOException {
         HttpRequest outgoing;
         try {
-            outgoing = request(request, header, base);
+            outgoing = buildRequest(request, header, base);
         } catch (IllegalArgumentException e) {
             refuse(response, holder, "this request cannot be forwarded: " + e.getMessage());
             return;
         }
-        HttpResponse<InputStream> answer;
+        HttpResponse<InputStream> holderResponse;
         try {
-            answer = client.get().send(outgoing, BodyHandlers.ofInputStream());
+            holderResponse = client.get().send(outgoing, BodyHandlers.ofInputStream());
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            refuse(response, holder, "it cannot be reached at " + base + " from instance " + self);
+            refuse(response, holder, "it cannot be reached at " + base + " from instance " + instance);
             return;
         } catch (IOException e) {
             LOG.warn(
@@ -133,11 +133,11 @@ final class RequestForwarder {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while forwarding a call", e);
         }
-        holders.isReached(holder);
-        try (InputStream body = answer.body()) {
-            response.setStatus(answer.statusCode());
-            answer.headers().map().forEach((name, values) -> {
-                if (isPassedOn(name) || name.equalsIgnoreCase("content-length")) {
+        holderLocator.markReachable(holder);
+        try (InputStream body = holderResponse.body()) {
+            response.setStatus(holderResponse.statusCode());
+            holderResponse.headers().map().forEach((name, values) -> {
+                if (isForwardable(name) || name.equalsIgnoreCase("content-length")) {
                     values.forEach(value -> response.addHeader(name, value));
                 }
             });
@@ -145,27 +145,27 @@ final class RequestForwarder {
         }
     }
 
-    private HttpRequest request(HttpServletRequest request, TransactionHeader header, URI base) throws IOException {
+    private HttpRequest buildRequest(HttpServletRequest request, TransactionHeader header, URI base) throws IOException {
         String query = request.getQueryString();
         String path = request.getRequestURI().substring(request.getContextPath().length());
-        HttpRequest.Builder built = HttpRequest.newBuilder(URI.create(base + path + (query == null ? "" : "?" + query)))
-                .timeout(header.timeLeft().plus(CONNECT))
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(base + path + (query == null ? "" : "?" + query)))
+                .timeout(header.timeLeft().plus(CONNECT_TIMEOUT))
                 .method(request.getMethod(), body(request));
         for (String name : Collections.list(request.getHeaderNames())) {
-            if (isPassedOn(name)) {
-                Collections.list(request.getHeaders(name)).forEach(value -> built.header(name, value));
+            if (isForwardable(name)) {
+                Collections.list(request.getHeaders(name)).forEach(value -> builder.header(name, value));
             }
         }
-        return built.header(
+        return builder.header(
                         TransactionHeader.NAME,
-                        header.passedOn(self, header.timeLeft()).format())
+                        header.passedOn(instance, header.timeLeft()).format())
                 .build();
     }
 
     private static BodyPublisher body(HttpServletRequest request) throws IOException {
         long length = request.getContentLengthLong();
-        boolean unknown = length < 0 && (request.getHeader("Transfer-Encoding") != null || isHttp2(request));
-        if (length <= 0 && !unknown) {
+        boolean unknownLength = length < 0 && (request.getHeader("Transfer-Encoding") != null || isHttp2(request));
+        if (length <= 0 && !unknownLength) {
             return BodyPublishers.noBody();
         }
         PushbackInputStream body = new PushbackInputStream(request.getInputStream(), 1);
@@ -183,9 +183,9 @@ final class RequestForwarder {
         return request.getProtocol().startsWith("HTTP/2");
     }
 
-    private static boolean isPassedOn(String header) {
+    private static boolean isForwardable(String header) {
         String name = header.toLowerCase(Locale.ROOT);
-        return !NOT_PASSED_ON.contains(name) && !name.startsWith(":");
+        return !EXCLUDED_HEADERS.contains(name) && !name.startsWith(":");
     }
 
     private static void refuse(HttpServletResponse response, Holder holder, String reason) throws IOException {

@@ -13,18 +13,18 @@ import org.springframework.web.context.request.async.CallableProcessingIntercept
 final class ScopedCallable implements CallableProcessingInterceptor {
 
     private final BranchScope scope;
-    private final Runnable seen;
+    private final Runnable onStart;
     private BranchScope.@Nullable Binding binding;
 
-    /** {@code seen} runs when the callable starts with the context. */
-    ScopedCallable(BranchScope scope, Runnable seen) {
+    /** {@code onStart} runs when the callable starts with the context. */
+    ScopedCallable(BranchScope scope, Runnable onStart) {
         this.scope = scope;
-        this.seen = seen;
+        this.onStart = onStart;
     }
 
     @Override
     public <T> void preProcess(NativeWebRequest request, Callable<T> task) {
-        seen.run();
+        onStart.run();
         binding = scope.bind();
     }
 

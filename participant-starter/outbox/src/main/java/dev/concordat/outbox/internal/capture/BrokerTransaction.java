@@ -30,7 +30,7 @@ public final class BrokerTransaction {
             return;
         }
         Message message = outbox.encode(scope, encoder);
-        LocalMessages local = outbox.local(scope);
+        LocalMessages local = outbox.localMessages(scope);
         if (local == null) {
             buffered.add(message);
         } else {

@@ -20,20 +20,20 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
     private static final Pattern LIBRARY =
             Pattern.compile("(org\\.(springframework|apache|messaginghub)|com\\.rabbitmq)\\..*");
 
-    private final Map<Class<?>, Pattern> present = new HashMap<>();
+    private final Map<Class<?>, Pattern> watchedTypes = new HashMap<>();
 
     /** Creates a post-processor for the libraries on the class path. */
     public DirectSendPostProcessor() {
         WATCHED.forEach((type, methods) -> {
             if (ClassUtils.isPresent(type, null)) {
-                present.put(ClassUtils.resolveClassName(type, null), methods);
+                watchedTypes.put(ClassUtils.resolveClassName(type, null), methods);
             }
         });
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        for (Map.Entry<Class<?>, Pattern> watched : present.entrySet()) {
+        for (Map.Entry<Class<?>, Pattern> watched : watchedTypes.entrySet()) {
             if (watched.getKey().isInstance(bean) && isProxyable(bean.getClass())) {
                 DirectSends warnings = new DirectSends(name);
                 return TemplatePostProcessor.proxy(bean, call -> {

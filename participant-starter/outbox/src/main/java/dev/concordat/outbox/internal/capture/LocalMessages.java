@@ -43,14 +43,14 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
         LocalMessages created = new LocalMessages(held, transaction, afterCommit);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
-                if (registered instanceof LocalMessages known && !known.written) {
-                    return known;
+                if (registered instanceof LocalMessages existing && !existing.written) {
+                    return existing;
                 }
             }
             TransactionSynchronizationManager.registerSynchronization(created);
         }
-        if (transaction.begun() != null) {
-            transaction.begun().writeLast(created);
+        if (transaction.tracked() != null) {
+            transaction.tracked().addLastWrite(created);
         }
         return created;
     }
@@ -95,8 +95,8 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
             messages.clear();
-        } else if (transaction.begun() == null) {
-            completed(true);
+        } else if (transaction.tracked() == null) {
+            onCompleted(true);
         }
     }
 
@@ -118,7 +118,7 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
     }
 
     @Override
-    public void completed(boolean committed) {
+    public void onCompleted(boolean committed) {
         this.committed = committed;
         if (committed && transaction.connection() == null && !messages.isEmpty()) {
             afterCommit.accept(remaining());

@@ -76,11 +76,11 @@ public final class Outbox {
     public void send(Encoder encoder) {
         BranchScope scope = BranchScope.current().orElseThrow();
         Message message = encode(scope, encoder);
-        LocalMessages local = local(scope);
+        LocalMessages local = localMessages(scope);
         if (local != null) {
             local.add(message);
         } else {
-            of(scope).store(message, scope, held.get());
+            messagesOf(scope).store(message, scope, held.get());
         }
     }
 
@@ -95,8 +95,8 @@ public final class Outbox {
         }
 
         String id = scope.transaction() + ":"
-                + scope.branches().own().map(BranchId::value).orElse("0") + ":"
-                + of(scope).nextNumber();
+                + scope.branches().ownBranch().map(BranchId::value).orElse("0") + ":"
+                + messagesOf(scope).nextNumber();
         Message message = encoder.encode(id, traceHeaders());
         if (message.size() > maxBytes) {
             throw refusal("the message to '" + message.destination() + "' has " + message.size()
@@ -108,7 +108,7 @@ public final class Outbox {
 
     /** Returns the messages of the thread's local transaction; null if there is none. */
     @Nullable
-    LocalMessages local(BranchScope scope) {
+    LocalMessages localMessages(BranchScope scope) {
         SendingTransaction transaction = SendingTransaction.current(scope);
         if (transaction == null && SendingTransaction.isUntracked() && !warnedOfUntracked.getAndSet(true)) {
             LOG.warn(
@@ -128,10 +128,10 @@ public final class Outbox {
     }
 
     void hold(BranchScope scope, List<Message> messages) {
-        of(scope).storeAll(messages, scope, held.get());
+        messagesOf(scope).storeAll(messages, scope, held.get());
     }
 
-    private ScopeMessages of(BranchScope scope) {
+    private ScopeMessages messagesOf(BranchScope scope) {
         return scopes.computeIfAbsent(scope, key -> new ScopeMessages());
     }
 

@@ -16,11 +16,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * The local transaction in which a message is sent.
  *
- * @param begun null if its manager is not a bean, so that only synchronizations report its end
+ * @param tracked null if its manager is not a bean, so that only synchronizations report its end
  * @param connection its own connection; null if it cannot store messages
  */
 record SendingTransaction(
-        LocalTransactions.@Nullable Begun begun, @Nullable Connection connection) {
+        LocalTransactions.@Nullable LocalTransaction tracked, @Nullable Connection connection) {
 
     /** Returns the thread's innermost transaction; null if there is none whose rollback could still withhold a message. */
     static @Nullable SendingTransaction current(BranchScope scope) {
@@ -28,20 +28,20 @@ record SendingTransaction(
         if (synchronizing && !TransactionSynchronizationManager.isActualTransactionActive()) {
             return null;
         }
-        LocalTransactions.Begun begun = LocalTransactions.innermost().orElse(null);
-        ConnectionHolder holder = begun == null ? null : holderOf(begun);
-        if (begun == null || (holder != null && isSuspended(holder))) {
+        LocalTransactions.LocalTransaction tracked = LocalTransactions.innermost().orElse(null);
+        ConnectionHolder holder = tracked == null ? null : holderOf(tracked);
+        if (tracked == null || (holder != null && isSuspended(holder))) {
             return synchronizing ? new SendingTransaction(null, null) : null;
         }
         if (holder != null
-                && !begun.isEnding()
-                && !begun.execution().isReadOnly()
+                && !tracked.isCompleting()
+                && !tracked.execution().isReadOnly()
                 && participates(holder.getConnection())) {
-            return new SendingTransaction(begun, holder.getConnection());
+            return new SendingTransaction(tracked, holder.getConnection());
         }
         // JPA's flush can send during a commit that then fails. Synchronization ends once the result is known.
-        return begun.beganIn(scope) && (synchronizing || !begun.isEnding())
-                ? new SendingTransaction(begun, null)
+        return tracked.beganIn(scope) && (synchronizing || !tracked.isCompleting())
+                ? new SendingTransaction(tracked, null)
                 : null;
     }
 
@@ -56,8 +56,8 @@ record SendingTransaction(
     }
 
     /** Other connections that are bound to the thread belong to outer transactions, which can end differently. */
-    private static @Nullable ConnectionHolder holderOf(LocalTransactions.Begun begun) {
-        return begun.execution() instanceof DefaultTransactionStatus status
+    private static @Nullable ConnectionHolder holderOf(LocalTransactions.LocalTransaction tracked) {
+        return tracked.execution() instanceof DefaultTransactionStatus status
                         && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
                         && jdbc.hasConnectionHolder()
                 ? jdbc.getConnectionHolder()
@@ -77,14 +77,14 @@ record SendingTransaction(
     }
 
     boolean isTccTry() {
-        return begun != null && begun.isTccTry();
+        return tracked != null && tracked.isTccTry();
     }
 
     /** Whether its work stays whatever the global outcome is. A read-only transaction has none. */
     boolean isIndependent() {
-        return begun != null
-                && begun.isIndependent()
-                && !begun.isTccTry()
-                && !begun.execution().isReadOnly();
+        return tracked != null
+                && tracked.isIndependent()
+                && !tracked.isTccTry()
+                && !tracked.execution().isReadOnly();
     }
 }

@@ -29,7 +29,7 @@ public final class OutboxEndpoint {
     private final StuckMessages stuck;
 
     /** The oldest stuck messages, and whether there are more. */
-    public record Listing(List<StuckMessages.Stuck> messages, boolean more) implements OperationResponseBody {}
+    public record Listing(List<StuckMessages.StuckMessage> messages, boolean more) implements OperationResponseBody {}
 
     public OutboxEndpoint(StuckMessages stuck) {
         this.stuck = stuck;
@@ -37,7 +37,7 @@ public final class OutboxEndpoint {
 
     @ReadOperation
     public Listing list() {
-        List<StuckMessages.Stuck> found = stuck.list(ALL, LIMIT + 1);
+        List<StuckMessages.StuckMessage> found = stuck.list(ALL, LIMIT + 1);
         return new Listing(found.stream().limit(LIMIT).toList(), found.size() > LIMIT);
     }
 

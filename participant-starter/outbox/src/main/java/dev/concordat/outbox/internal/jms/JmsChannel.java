@@ -67,9 +67,9 @@ final class JmsChannel implements Channel {
                 }
                 try {
                     send(session, producer, message, resolved);
-                    receipts.acknowledged(message);
+                    receipts.markAcknowledged(message);
                 } catch (JMSException | IOException | RuntimeException e) {
-                    receipts.failed(message, Receipts.describe(e));
+                    receipts.markFailed(message, Receipts.describe(e));
                 }
             }
         }

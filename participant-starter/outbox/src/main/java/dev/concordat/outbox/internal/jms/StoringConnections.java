@@ -33,7 +33,7 @@ final class StoringConnections {
 
     /** Handles a call by the method's name. */
     @FunctionalInterface
-    interface Calls {
+    interface CallHandler {
         @Nullable
         Object call(String method, @Nullable Object[] arguments) throws JMSException, IOException;
     }
@@ -172,13 +172,13 @@ final class StoringConnections {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    static <T> T implement(Class<T> type, Calls calls) {
+    static <T> T implement(Class<T> type, CallHandler handler) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> self == arguments[0];
                     case "hashCode" -> System.identityHashCode(self);
                     case "toString" -> "outbox " + type.getSimpleName();
-                    default -> calls.call(method.getName(), arguments == null ? new Object[0] : arguments);
+                    default -> handler.call(method.getName(), arguments == null ? new Object[0] : arguments);
                 }));
     }
 }

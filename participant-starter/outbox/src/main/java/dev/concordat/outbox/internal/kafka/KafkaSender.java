@@ -53,9 +53,9 @@ final class KafkaSender implements OrderedSends.Sender {
                     key -> CompletableFuture.failedFuture(new TimeoutException(
                             "Partition " + key + " does not respond. It may lack a leader or enough replicas")));
         }
-        CompletableFuture<?> known = unavailablePartitions.get(partition);
-        if (known != null) {
-            return known;
+        CompletableFuture<?> knownFailure = unavailablePartitions.get(partition);
+        if (knownFailure != null) {
+            return knownFailure;
         }
         CompletableFuture<RecordMetadata> result =
                 producer.send(envelope.record(partition.partition(), message.payload()));
@@ -69,9 +69,9 @@ final class KafkaSender implements OrderedSends.Sender {
     }
 
     private Cluster metadata(String topic) {
-        KafkaException known = unavailableTopics.get(topic);
-        if (known != null) {
-            throw known;
+        KafkaException knownFailure = unavailableTopics.get(topic);
+        if (knownFailure != null) {
+            throw knownFailure;
         }
         try {
             return topics.computeIfAbsent(topic, name -> Partitioning.cluster(producer.partitions(name)));
@@ -96,14 +96,14 @@ final class KafkaSender implements OrderedSends.Sender {
     private void classify(Message message, @Nullable Throwable failure) {
         if (failure == null) {
             suspects.remove(message.id());
-        } else if (!isCollateral(failure) && !concernsOnlyTheRecord(failure)) {
+        } else if (!isCollateral(failure) && !isRecordError(failure)) {
             suspects.add(message.id());
             // After such an error the producer may reject every record, or know only brokers that are gone.
             producer.retire();
         }
     }
 
-    private static boolean concernsOnlyTheRecord(Throwable failure) {
+    private static boolean isRecordError(Throwable failure) {
         return failure instanceof InvalidRecordException
                 || failure instanceof InvalidTimestampException
                 || failure instanceof RecordTooLargeException

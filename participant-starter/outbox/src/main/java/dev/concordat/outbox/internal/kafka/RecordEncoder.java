@@ -46,7 +46,7 @@ final class RecordEncoder<K, V> {
     private final @Nullable String binding;
 
     @SuppressWarnings("unchecked")
-    RecordEncoder(Producer<K, V> producer, Map<String, Object> ofFactory, @Nullable String binding) {
+    RecordEncoder(Producer<K, V> producer, Map<String, Object> factorySettings, @Nullable String binding) {
         this.binding = binding;
         DirectFieldAccessor fields = new DirectFieldAccessor(producer);
         keys = (Serializer<K>) field(fields, "keySerializer");
@@ -57,7 +57,7 @@ final class RecordEncoder<K, V> {
         partitionerNeedsKey = config.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
                 && REVERSIBLE.contains(keys.getClass());
         String servers = ProducerConfig.BOOTSTRAP_SERVERS_CONFIG;
-        if (!Objects.equals(config.originals().get(servers), ofFactory.get(servers))) {
+        if (!Objects.equals(config.originals().get(servers), factorySettings.get(servers))) {
             throw Outbox.refusal("the KafkaTemplate overrides " + servers
                     + ", so the outbox does not know its brokers. Declare it as a bean");
         }

@@ -27,8 +27,8 @@ final class RelayProducer {
     private static final int BLOCK_MILLIS = 50;
     private static final int METADATA_ATTEMPTS = 40;
     private static final int MAX_MISSING = 10_000;
-    private static final int LONGEST_BACK_OFF_MILLIS = 250;
-    private static final Duration UNRESPONSIVE = Duration.ofMillis(900);
+    private static final int MAX_BACK_OFF_MILLIS = 250;
+    private static final Duration UNRESPONSIVE_AFTER = Duration.ofMillis(900);
 
     private final Map<String, Object> settings;
     private final Producer<byte[], byte[]> producer;
@@ -40,11 +40,11 @@ final class RelayProducer {
     private final Semaphore metadataWaits = new Semaphore(16);
 
     /** The topics that are not waited for again. The producer keeps requesting their metadata. */
-    private final Set<String> missing = ConcurrentHashMap.newKeySet();
+    private final Set<String> missingTopics = ConcurrentHashMap.newKeySet();
 
     private volatile boolean retired;
 
-    private record Unacknowledged(int records, long silentSince) {}
+    private record Unacknowledged(int records, long lastProgressAt) {}
 
     RelayProducer(Map<String, Object> settings) {
         this.settings = new HashMap<>(settings);
@@ -57,7 +57,7 @@ final class RelayProducer {
         config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         config.put(ProducerConfig.ACKS_CONFIG, "all");
         config.put(ProducerConfig.RETRIES_CONFIG, Integer.MAX_VALUE);
-        config.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, LONGEST_BACK_OFF_MILLIS);
+        config.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, MAX_BACK_OFF_MILLIS);
         config.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, DELIVERY_MILLIS);
         config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, DELIVERY_MILLIS);
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, BLOCK_MILLIS);
@@ -71,25 +71,25 @@ final class RelayProducer {
 
     /** Returns the partitions of a topic, or throws if Kafka does not know it within two seconds. */
     List<PartitionInfo> partitions(String topic) {
-        boolean waits = !missing.contains(topic) && metadataWaits.tryAcquire();
+        boolean mayWait = !missingTopics.contains(topic) && metadataWaits.tryAcquire();
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
                     List<PartitionInfo> partitions = producer.partitionsFor(topic);
-                    missing.remove(topic);
+                    missingTopics.remove(topic);
                     return partitions;
                 } catch (TimeoutException e) {
-                    if (!waits || attempt == METADATA_ATTEMPTS) {
-                        if (missing.size() > MAX_MISSING) {
-                            missing.clear();
+                    if (!mayWait || attempt == METADATA_ATTEMPTS) {
+                        if (missingTopics.size() > MAX_MISSING) {
+                            missingTopics.clear();
                         }
-                        missing.add(topic);
+                        missingTopics.add(topic);
                         throw e;
                     }
                 }
             }
         } finally {
-            if (waits) {
+            if (mayWait) {
                 metadataWaits.release();
             }
         }
@@ -102,7 +102,7 @@ final class RelayProducer {
     /** Whether the partition has records in flight and has not responded for a while, as when it has no leader. */
     boolean isUnresponsive(TopicPartition partition) {
         Unacknowledged waiting = unacknowledged.get(partition);
-        return waiting != null && System.nanoTime() - waiting.silentSince() > UNRESPONSIVE.toNanos();
+        return waiting != null && System.nanoTime() - waiting.lastProgressAt() > UNRESPONSIVE_AFTER.toNanos();
     }
 
     CompletableFuture<RecordMetadata> send(ProducerRecord<byte[], byte[]> record) {
@@ -110,7 +110,7 @@ final class RelayProducer {
         unacknowledged.merge(
                 partition,
                 new Unacknowledged(1, System.nanoTime()),
-                (before, added) -> new Unacknowledged(before.records() + 1, before.silentSince()));
+                (before, added) -> new Unacknowledged(before.records() + 1, before.lastProgressAt()));
         CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
         Callback callback = (metadata, failure) -> {
             unacknowledged.computeIfPresent(

@@ -44,9 +44,9 @@ final class ConfirmedChannel {
         return result;
     }
 
-    private void confirm(long tag, boolean multiple, boolean taken) {
+    private void confirm(long tag, boolean multiple, boolean acked) {
         Map<Long, CompletableFuture<Boolean>> confirmed = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
-        confirmed.values().forEach(result -> result.complete(taken));
+        confirmed.values().forEach(result -> result.complete(acked));
         confirmed.clear();
     }
 

@@ -39,16 +39,16 @@ final class RabbitSender implements OrderedSends.Sender, AutoCloseable {
     private final ReturnCallback returns;
     private final List<ConfirmedChannel> channels = new ArrayList<>();
     private final IdentityHashMap<Message, RabbitEnvelope> envelopes = new IdentityHashMap<>();
-    private final Map<Validated, Integer> largestAccepted = new ConcurrentHashMap<>();
-    private final Map<Validated, Rejection> rejections = new ConcurrentHashMap<>();
+    private final Map<ValidationKey, Integer> largestAccepted = new ConcurrentHashMap<>();
+    private final Map<ValidationKey, Rejection> rejections = new ConcurrentHashMap<>();
 
     /** Set if the channel was closed all the same, as topic permissions can cause. */
-    private volatile boolean unpredictable;
+    private volatile boolean sendIndividually;
 
     private volatile boolean disconnected;
 
     /** The parts of a message that the broker validates, apart from its size. */
-    private record Validated(
+    private record ValidationKey(
             String exchange,
             @Nullable String userId,
             @Nullable String unusualExpiration,
@@ -67,28 +67,28 @@ final class RabbitSender implements OrderedSends.Sender, AutoCloseable {
 
     @Override
     public CompletableFuture<?> send(Message message, boolean alone) {
-        Validated validated = validated(message);
+        ValidationKey validationKey = validationKey(message);
         int size = size(message);
 
-        Rejection known = knownRejection(message);
-        if (known != null) {
-            return CompletableFuture.failedFuture(known.cause());
+        Rejection rejection = knownRejection(message);
+        if (rejection != null) {
+            return CompletableFuture.failedFuture(rejection.cause());
         }
-        return channel().send(envelope(message), message.payload()).handle((taken, failure) -> {
+        return channel().send(envelope(message), message.payload()).handle((acked, failure) -> {
             if (failure == null) {
-                largestAccepted.merge(validated, size, Math::max);
+                largestAccepted.merge(validationKey, size, Math::max);
             } else if (failure instanceof ShutdownSignalException signal && signal.isHardError()) {
                 disconnected = true;
             } else if (!alone) {
-                unpredictable = true;
+                sendIndividually = true;
             } else if (isInvalid(failure)) {
-                rejections.put(validated, new Rejection(size, new AmqpException(failure)));
+                rejections.put(validationKey, new Rejection(size, new AmqpException(failure)));
             }
 
             if (failure != null) {
                 throw new CompletionException(alone ? new AmqpException(failure) : failure);
             }
-            if (!taken) {
+            if (!acked) {
                 throw new AmqpException("RabbitMQ rejected it with a nack. One of its queues may be full");
             }
             return true;
@@ -127,12 +127,12 @@ final class RabbitSender implements OrderedSends.Sender, AutoCloseable {
     @Override
     public boolean isSentAlone(Message message) {
         return knownRejection(message) == null
-                && (unpredictable || size(message) > largestAccepted.getOrDefault(validated(message), -1));
+                && (sendIndividually || size(message) > largestAccepted.getOrDefault(validationKey(message), -1));
     }
 
     private @Nullable Rejection knownRejection(Message message) {
-        Rejection known = rejections.isEmpty() ? null : rejections.get(validated(message));
-        return known != null && size(message) >= known.size() ? known : null;
+        Rejection rejection = rejections.isEmpty() ? null : rejections.get(validationKey(message));
+        return rejection != null && size(message) >= rejection.size() ? rejection : null;
     }
 
     /** The failure of a message that was sent alone is wrapped, and so does not match. */
@@ -146,12 +146,12 @@ final class RabbitSender implements OrderedSends.Sender, AutoCloseable {
         return !disconnected && factory.equals(template.getConnectionFactory());
     }
 
-    private Validated validated(Message message) {
+    private ValidationKey validationKey(Message message) {
         RabbitEnvelope envelope = envelope(message);
         AMQP.BasicProperties properties = envelope.properties();
         String expiration = properties.getExpiration();
         Map<String, Object> headers = properties.getHeaders();
-        return new Validated(
+        return new ValidationKey(
                 envelope.exchange(),
                 properties.getUserId(),
                 expiration == null || VALID_EXPIRATION.matcher(expiration).matches() ? null : expiration,

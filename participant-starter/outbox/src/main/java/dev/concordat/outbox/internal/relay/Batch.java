@@ -15,7 +15,7 @@ import java.util.Set;
 /** Messages to one destination. A worker thread calls {@link #publish}, and the relay's thread everything else. */
 final class Batch {
 
-    private static final Duration STALLED = Duration.ofSeconds(5);
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(5);
     private static final String NO_RESPONSE =
             "The broker has not acknowledged it yet. The destination may be full or unavailable";
 
@@ -46,7 +46,7 @@ final class Batch {
             messages.stream()
                     .filter(message -> !published.contains(message))
                     .findFirst()
-                    .ifPresent(message -> receipts.failed(message, Receipts.describe(e)));
+                    .ifPresent(message -> receipts.markFailed(message, Receipts.describe(e)));
         } finally {
             done = true;
         }
@@ -57,7 +57,7 @@ final class Batch {
         // Both are read before the results, so that no lane is released with a result that has not been stored.
         boolean ended = done;
         Set<Long> lanes = receipts.overdue();
-        boolean slow = System.nanoTime() - progressAt > STALLED.toNanos();
+        boolean slow = System.nanoTime() - progressAt > STALLED_AFTER.toNanos();
         if (ended || slow || !lanes.equals(overdue)) {
             int before = unsettled.size();
             storeResults(queue, events);
@@ -83,10 +83,10 @@ final class Batch {
                 .toList();
         queue.settle(published, errors);
         published.forEach(entry -> unsettled.remove(entry.message()));
-        events.published(published.size());
+        events.onPublished(published.size());
         errors.forEach((entry, error) -> {
             unsettled.remove(entry.message());
-            events.failed(entry.message(), error);
+            events.onPublishFailure(entry.message(), error);
         });
     }
 
@@ -97,7 +97,7 @@ final class Batch {
                 .findFirst()
                 .ifPresent(message -> {
                     queue.report(entry(message), NO_RESPONSE);
-                    events.failed(message, NO_RESPONSE);
+                    events.onPublishFailure(message, NO_RESPONSE);
                 });
     }
 

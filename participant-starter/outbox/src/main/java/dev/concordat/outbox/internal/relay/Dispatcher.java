@@ -34,7 +34,7 @@ final class Dispatcher {
     /** Reading past a backlog scans it, so a read that finds nothing is followed by a pause of a multiple of its duration. */
     private static final int SCAN_PAUSE_FACTOR = 8;
 
-    private static final Duration LONGEST_SCAN_PAUSE = Duration.ofMillis(500);
+    private static final Duration MAX_SCAN_PAUSE = Duration.ofMillis(500);
     private static final Duration BYPASS_INTERVAL = Duration.ofMillis(200);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
@@ -120,7 +120,7 @@ final class Dispatcher {
         if (page.entries().isEmpty()) {
             long now = System.nanoTime();
             nextScanAt = now
-                    + Math.min((now - start) * SCAN_PAUSE_FACTOR, LONGEST_SCAN_PAUSE.toNanos())
+                    + Math.min((now - start) * SCAN_PAUSE_FACTOR, MAX_SCAN_PAUSE.toNanos())
                     + (kind == Kind.RETRIES ? RETRY_PAUSE.toNanos() : 0);
         }
         return page;

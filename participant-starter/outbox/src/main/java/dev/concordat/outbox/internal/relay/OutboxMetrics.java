@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 public final class OutboxMetrics implements MeterBinder {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboxMetrics.class);
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Supplier<OutboxStores> stores;
     private final Supplier<Relays> relays;
     private @Nullable List<Reading> readings;
-    private long measuredAt = System.nanoTime() - FRESH_NANOS;
+    private long measuredAt = System.nanoTime() - CACHE_TTL_NANOS;
 
     private record Reading(OutboxStore.Backlog committed, OutboxStore.Backlog held) {}
 
@@ -38,26 +38,26 @@ public final class OutboxMetrics implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         Gauge.builder(
                         "concordat.outbox.backlog",
-                        () -> measure(read -> read.committed().messages(), Double::sum))
+                        () -> measure(reading -> reading.committed().messages(), Double::sum))
                 .description("Committed messages that have not been published")
                 .register(registry);
         Gauge.builder(
                         "concordat.outbox.backlog.age",
-                        () -> measure(read -> read.committed().oldestSeconds(), Math::max))
+                        () -> measure(reading -> reading.committed().oldestSeconds(), Math::max))
                 .description("Time since the oldest committed and unpublished message was stored")
                 .baseUnit("seconds")
                 .register(registry);
         Gauge.builder(
                         "concordat.outbox.failing",
-                        () -> measure(read -> read.committed().failing(), Double::sum))
+                        () -> measure(reading -> reading.committed().failing(), Double::sum))
                 .description("Messages whose last attempt failed, each of which holds up its key")
                 .register(registry);
-        Gauge.builder("concordat.outbox.held", () -> measure(read -> read.held().messages(), Double::sum))
+        Gauge.builder("concordat.outbox.held", () -> measure(reading -> reading.held().messages(), Double::sum))
                 .description("Held messages, which wait for the outcome of their transaction")
                 .register(registry);
         Gauge.builder(
                         "concordat.outbox.held.age",
-                        () -> measure(read -> read.held().oldestSeconds(), Math::max))
+                        () -> measure(reading -> reading.held().oldestSeconds(), Math::max))
                 .description("Time since the oldest held message was stored")
                 .baseUnit("seconds")
                 .register(registry);
@@ -68,8 +68,8 @@ public final class OutboxMetrics implements MeterBinder {
     }
 
     /** Returns NaN while a database is unreachable. */
-    private synchronized double measure(ToDoubleFunction<Reading> figure, DoubleBinaryOperator combine) {
-        if (System.nanoTime() - measuredAt >= FRESH_NANOS) {
+    private synchronized double measure(ToDoubleFunction<Reading> metric, DoubleBinaryOperator combine) {
+        if (System.nanoTime() - measuredAt >= CACHE_TTL_NANOS) {
             try {
                 readings = relays.get().isRunning()
                         ? stores.get().all().stream()
@@ -84,6 +84,6 @@ public final class OutboxMetrics implements MeterBinder {
         }
         return readings == null
                 ? Double.NaN
-                : readings.stream().mapToDouble(figure).reduce(0, combine);
+                : readings.stream().mapToDouble(metric).reduce(0, combine);
     }
 }

@@ -17,7 +17,7 @@ final class Relay {
     /** The instance that holds the lock may have read its last batch before the commit that woke this one. */
     private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
 
-    private static final long LONGEST_IDLE_PAUSE_MILLIS = 25;
+    private static final long MAX_IDLE_PAUSE_MILLIS = 25;
 
     /** While this relay holds the lock, it also publishes for other instances, whose commits do not wake it. */
     private static final long LOCKED_POLL_MILLIS = 100;
@@ -31,7 +31,7 @@ final class Relay {
     private final Thread thread;
     private volatile boolean stopping;
 
-    private enum Round {
+    private enum RoundResult {
         PROGRESS,
         EMPTY,
         BUSY,
@@ -62,13 +62,13 @@ final class Relay {
     }
 
     /** Lets the relay end as soon as it has nothing to publish. */
-    void finish() {
+    void shutdown() {
         stopping = true;
         wakeUps.release();
     }
 
     /** Waits until the deadline for the relay to end, and then interrupts it. Unpublished messages stay stored. */
-    void awaitEnd(long deadline) throws InterruptedException {
+    void awaitTermination(long deadline) throws InterruptedException {
         TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
         thread.interrupt();
         thread.join(1_000);
@@ -77,17 +77,17 @@ final class Relay {
     private void run() {
         try {
             int repeats = 0;
-            Round before = Round.PROGRESS;
+            RoundResult previous = RoundResult.PROGRESS;
             while (!Thread.currentThread().isInterrupted()) {
                 boolean last = stopping;
                 wakeUps.drainPermits();
-                Round round = round();
-                if (last && round != Round.PROGRESS) {
+                RoundResult roundResult = runRound();
+                if (last && roundResult != RoundResult.PROGRESS) {
                     return;
                 }
-                repeats = round == before ? Math.min(repeats + 1, 1_000) : 0;
-                before = round;
-                pause(round, repeats);
+                repeats = roundResult == previous ? Math.min(repeats + 1, 1_000) : 0;
+                previous = roundResult;
+                pause(roundResult, repeats);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -96,41 +96,41 @@ final class Relay {
         }
     }
 
-    private void pause(Round round, int repeats) throws InterruptedException {
+    private void pause(RoundResult roundResult, int repeats) throws InterruptedException {
         long interval = settings.pollInterval().toMillis();
-        if (round == Round.EMPTY) {
+        if (roundResult == RoundResult.EMPTY) {
             // Every commit wakes the relay. This limits its queries while commits bring no messages.
-            Thread.sleep(Math.min(repeats * 5L, LONGEST_IDLE_PAUSE_MILLIS));
+            Thread.sleep(Math.min(repeats * 5L, MAX_IDLE_PAUSE_MILLIS));
             var unused = wakeUps.tryAcquire(interval, TimeUnit.MILLISECONDS);
-        } else if (round != Round.PROGRESS && !stopping) {
-            Thread.sleep(round == Round.BUSY ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis()) : interval);
+        } else if (roundResult != RoundResult.PROGRESS && !stopping) {
+            Thread.sleep(roundResult == RoundResult.BUSY ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis()) : interval);
         }
     }
 
-    private Round round() {
+    private RoundResult runRound() {
         try {
-            return store.exclusively(channel.name(), this::publish).orElse(Round.BUSY);
+            return store.withChannelLock(channel.name(), this::publish).orElse(RoundResult.BUSY);
         } catch (SQLException | RuntimeException | LinkageError e) {
             if (!stopping) {
-                events.databaseFailed(channel.name(), e);
+                events.onDatabaseFailure(channel.name(), e);
             }
-            return Round.FAILED;
+            return RoundResult.FAILED;
         }
     }
 
     /** Keeps the lock until no batch is in flight, because another instance would repeat their messages. */
-    private Round publish(RelayQueue queue) {
+    private RoundResult publish(RelayQueue queue) {
         try {
             do {
                 dispatchers.forEach(dispatcher -> dispatcher.dispatch(queue));
                 if (isIdle()) {
-                    return Round.EMPTY;
+                    return RoundResult.EMPTY;
                 }
                 var unused = wakeUps.tryAcquire(LOCKED_POLL_MILLIS, TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
                 dispatchers.forEach(dispatcher -> dispatcher.settle(queue, events));
             } while (!isIdle());
-            return Round.PROGRESS;
+            return RoundResult.PROGRESS;
         } catch (InterruptedException e) {
             dispatchers.forEach(Dispatcher::stop);
             try {
@@ -138,7 +138,7 @@ final class Relay {
             } finally {
                 Thread.currentThread().interrupt();
             }
-            return Round.FAILED;
+            return RoundResult.FAILED;
         }
     }
 

@@ -19,11 +19,11 @@ final class RelayEvents {
         this.published = published;
     }
 
-    void published(int messages) {
+    void onPublished(int messages) {
         published.add(messages);
     }
 
-    void failed(Message message, String error) {
+    void onPublishFailure(Message message, String error) {
         if (claimWarning()) {
             LOG.warn(
                     "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
@@ -34,7 +34,7 @@ final class RelayEvents {
         }
     }
 
-    void databaseFailed(String channel, Throwable failure) {
+    void onDatabaseFailure(String channel, Throwable failure) {
         if (claimWarning()) {
             LOG.warn(
                     "Could not read or update the outbox, retrying, channel={}, problem={}",

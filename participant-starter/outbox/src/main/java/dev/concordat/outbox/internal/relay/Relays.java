@@ -25,7 +25,7 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
     /** Stops after phase two, and before the brokers' connection factories. */
     private static final int PHASE = Integer.MIN_VALUE + 500;
 
-    private static final Duration SHUTDOWN = Duration.ofSeconds(3);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private final OutboxStores stores;
     private final Channels channels;
@@ -62,18 +62,18 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
         threads.setDaemon(true);
         ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
         supervisor = started;
-        followRoutes();
-        var unused = started.scheduleWithFixedDelay(this::followRoutes, 1, 1, TimeUnit.SECONDS);
+        reconcileRoutes();
+        var unused = started.scheduleWithFixedDelay(this::reconcileRoutes, 1, 1, TimeUnit.SECONDS);
     }
 
     /** Databases and templates can come and go while the application runs. */
-    private synchronized void followRoutes() {
+    private synchronized void reconcileRoutes() {
         if (!isRunning()) {
             return;
         }
-        Set<Route> wanted = new HashSet<>();
-        stores.all().forEach(store -> channels.all().forEach(channel -> wanted.add(new Route(store, channel))));
-        for (Route route : wanted) {
+        Set<Route> routes = new HashSet<>();
+        stores.all().forEach(store -> channels.all().forEach(channel -> routes.add(new Route(store, channel))));
+        for (Route route : routes) {
             if (!relays.containsKey(route)) {
                 Relay relay = new Relay(route.store(), route.channel(), settings, published);
                 relays.put(route, relay);
@@ -81,11 +81,11 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
             }
         }
         relays.forEach((route, relay) -> {
-            if (!wanted.contains(route)) {
-                relay.finish();
+            if (!routes.contains(route)) {
+                relay.shutdown();
             }
         });
-        relays.keySet().retainAll(wanted);
+        relays.keySet().retainAll(routes);
     }
 
     @Override
@@ -96,11 +96,11 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
         }
         supervisor = null;
         running.shutdownNow();
-        relays.values().forEach(Relay::finish);
-        long deadline = System.nanoTime() + SHUTDOWN.toNanos();
+        relays.values().forEach(Relay::shutdown);
+        long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
         try {
             for (Relay relay : relays.values()) {
-                relay.awaitEnd(deadline);
+                relay.awaitTermination(deadline);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

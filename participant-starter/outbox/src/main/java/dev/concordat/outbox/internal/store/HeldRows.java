@@ -35,11 +35,11 @@ public final class HeldRows implements ParticipantResource {
     private final BooleanSupplier incomplete;
 
     /** What a database has of a branch: messages that are still held, or else its outcome. */
-    private record Trace(
+    private record BranchState(
             HeldStore store, List<Long> ids, @Nullable FenceKind outcome) {
 
-        FenceKind finish(BranchKey branch, FenceKind wanted) {
-            return outcome == null ? store.finish(branch, ids, wanted) : outcome;
+        FenceKind finish(BranchKey branch, FenceKind requested) {
+            return outcome == null ? store.finish(branch, ids, requested) : outcome;
         }
     }
 
@@ -68,8 +68,8 @@ public final class HeldRows implements ParticipantResource {
 
     @Override
     public VoteOutcome vote(BranchKey branch) {
-        Trace trace = find(branch).orElse(null);
-        return (trace == null ? reject(branch) : trace.outcome()) == FenceKind.TOMBSTONE
+        BranchState state = find(branch).orElse(null);
+        return (state == null ? reject(branch) : state.outcome()) == FenceKind.TOMBSTONE
                 ? VoteOutcome.refused("the outbox holds no messages of this branch")
                 : VoteOutcome.prepared();
     }
@@ -86,7 +86,7 @@ public final class HeldRows implements ParticipantResource {
     CommitOutcome commit(BranchKey branch, CommitOutcome ifUnknown) {
         boolean wasIncomplete = incomplete.getAsBoolean();
         return find(branch)
-                .map(trace -> trace.finish(branch, FenceKind.WORK) == FenceKind.WORK
+                .map(state -> state.finish(branch, FenceKind.WORK) == FenceKind.WORK
                         ? CommitOutcome.done()
                         : CommitOutcome.hazard("the messages of this branch were deleted by a rollback"))
                 .orElseGet(() -> wasIncomplete || incomplete.getAsBoolean()
@@ -98,7 +98,7 @@ public final class HeldRows implements ParticipantResource {
     @Override
     public RollbackOutcome rollback(BranchKey branch) {
         FenceKind outcome = find(branch)
-                .map(trace -> trace.finish(branch, FenceKind.TOMBSTONE))
+                .map(state -> state.finish(branch, FenceKind.TOMBSTONE))
                 .orElseGet(() -> reject(branch));
         return outcome == FenceKind.TOMBSTONE
                 ? RollbackOutcome.done()
@@ -114,20 +114,20 @@ public final class HeldRows implements ParticipantResource {
      * Reads the messages before the fence, so that a concurrent release is not missed. A branch has its rows in one database, so
      * another that is unreachable matters only until they are found. A tombstone does not end the search: late rows may be elsewhere.
      */
-    private Optional<Trace> find(BranchKey branch) {
+    private Optional<BranchState> find(BranchKey branch) {
         List<OutboxStore> all = stores.all();
         RuntimeException failure = all.isEmpty() ? new IllegalStateException("no database is available") : null;
-        Trace tombstone = null;
+        BranchState tombstone = null;
         for (OutboxStore database : all) {
             try {
                 HeldStore store = database.held(owner);
                 List<Long> ids = store.ids(branch);
-                Trace trace = new Trace(
+                BranchState state = new BranchState(
                         store, ids, ids.isEmpty() ? store.outcome(branch).orElse(null) : null);
-                if (!ids.isEmpty() || trace.outcome() == FenceKind.WORK) {
-                    return Optional.of(trace);
+                if (!ids.isEmpty() || state.outcome() == FenceKind.WORK) {
+                    return Optional.of(state);
                 }
-                tombstone = trace.outcome() == null ? tombstone : trace;
+                tombstone = state.outcome() == null ? tombstone : state;
             } catch (DataAccessException e) {
                 failure = e;
             }

@@ -28,7 +28,7 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     /** Stores a message durably; false if the branch has ended or already has this message. */
     boolean insert(Message message, BranchKey branch, Duration timeout) {
         try {
-            return durably(connection -> {
+            return inDurableTransaction(connection -> {
                 if (outcome(OutboxTable.jdbc(connection), branch).isPresent()) {
                     return false;
                 }
@@ -66,13 +66,13 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     }
 
     /** Records an outcome unless one exists, and atomically releases or deletes the messages. Returns the outcome that is stored. */
-    FenceKind finish(BranchKey branch, List<Long> ids, FenceKind wanted) {
-        return durably(connection -> {
+    FenceKind finish(BranchKey branch, List<Long> ids, FenceKind requested) {
+        return inDurableTransaction(connection -> {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             String insert =
-                    wanted == FenceKind.WORK ? fence.insertWork(owner, branch) : fence.insertTombstone(owner, branch);
+                    requested == FenceKind.WORK ? fence.insertWork(owner, branch) : fence.insertTombstone(owner, branch);
             FenceKind stored = jdbc.update(table.dialect().ifAbsent(insert)) == 1
-                    ? wanted
+                    ? requested
                     : outcome(jdbc, branch).orElseThrow();
             if (stored == FenceKind.WORK) {
                 jdbc.batchUpdate(
@@ -98,7 +98,7 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     }
 
     /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
-    private <T> T durably(Function<Connection, T> work) {
+    private <T> T inDurableTransaction(Function<Connection, T> work) {
         try (Connection connection = dataSource.getConnection()) {
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(false);

@@ -29,7 +29,7 @@ public final class OutboxStore {
     private final String owner;
     private final boolean create;
     private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
-    private final Set<String> relayed = new HashSet<>();
+    private final Set<String> relayedChannels = new HashSet<>();
     private volatile @Nullable OutboxTable table;
 
     /**
@@ -46,16 +46,16 @@ public final class OutboxStore {
     }
 
     OutboxTable table() {
-        OutboxTable known = table;
-        if (known == null) {
+        OutboxTable cached = table;
+        if (cached == null) {
             try (Connection connection = dataSource.getConnection()) {
-                known = OutboxTable.locate(connection, owner, create);
+                cached = OutboxTable.locate(connection, owner, create);
             } catch (SQLException e) {
                 throw new DataAccessResourceFailureException("Could not look up the table " + OutboxTable.NAME, e);
             }
-            table = known;
+            table = cached;
         }
-        return known;
+        return cached;
     }
 
     /** The name is qualified, because a connection that is shared with the application may have switched its schema. */
@@ -76,27 +76,27 @@ public final class OutboxStore {
     }
 
     /** Runs the work and returns its result; empty if another instance is publishing this channel's messages. */
-    public <T> Optional<T> exclusively(String channel, Function<RelayQueue, T> work) throws SQLException {
+    public <T> Optional<T> withChannelLock(String channel, Function<RelayQueue, T> work) throws SQLException {
         addConnectionFor(channel);
-        OutboxTable found = table();
-        long lock = Message.lane(found.name(), (owner + "/" + channel).getBytes(StandardCharsets.UTF_8));
+        OutboxTable outboxTable = table();
+        long lock = Message.lane(outboxTable.name(), (owner + "/" + channel).getBytes(StandardCharsets.UTF_8));
         try (Connection connection = dataSource.getConnection()) {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             // A session lock ends with a process that is killed, and keeps no transaction open while a broker is slow.
-            if (!Boolean.TRUE.equals(jdbc.queryForObject(found.dialect().tryLock, Boolean.class, lock))) {
+            if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock, Boolean.class, lock))) {
                 return Optional.empty();
             }
             try {
-                return Optional.of(work.apply(new RelayQueue(found, channel, connection)));
+                return Optional.of(work.apply(new RelayQueue(outboxTable, channel, connection)));
             } finally {
-                jdbc.queryForObject(found.dialect().unlock, Boolean.class, lock);
+                jdbc.queryForObject(outboxTable.dialect().unlock, Boolean.class, lock);
             }
         }
     }
 
     /** A relay keeps its connection while a broker is slow, so it must not use up those that finish branches. */
     private synchronized void addConnectionFor(String channel) throws SQLException {
-        if (relayed.add(channel) && dataSource.isWrapperFor(HikariDataSource.class)) {
+        if (relayedChannels.add(channel) && dataSource.isWrapperFor(HikariDataSource.class)) {
             HikariDataSource pool = dataSource.unwrap(HikariDataSource.class);
             pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
         }
@@ -109,9 +109,9 @@ public final class OutboxStore {
 
     /** Stores messages that wait for no outcome. */
     public void insert(List<Message> messages) {
-        OutboxTable found = table();
+        OutboxTable outboxTable = table();
         try (Connection connection = dataSource.getConnection()) {
-            OutboxTable.insert(connection, found.name(), owner, messages, null, Duration.ZERO);
+            OutboxTable.insert(connection, outboxTable.name(), owner, messages, null, Duration.ZERO);
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not store a message in the outbox", e);
         }
@@ -128,10 +128,10 @@ public final class OutboxStore {
     }
 
     private Backlog measure(String condition) {
-        OutboxTable found = table();
+        OutboxTable outboxTable = table();
         return new JdbcTemplate(dataSource)
                 .query(
-                        "select count(*), count(last_error), " + found.dialect().oldestSeconds + " from " + found.name()
+                        "select count(*), count(last_error), " + outboxTable.dialect().oldestSeconds + " from " + outboxTable.name()
                                 + " where participant = ? and " + condition,
                         (row, number) -> new Backlog(row.getLong(1), row.getLong(2), Math.max(0, row.getDouble(3))),
                         owner)
@@ -140,17 +140,17 @@ public final class OutboxStore {
 
     /** Deletes the backlog and describes its messages, for the clean-up after a test. */
     public List<String> discard() {
-        OutboxTable found = table();
+        OutboxTable outboxTable = table();
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-        Map<Long, String> left = new LinkedHashMap<>();
+        Map<Long, String> unpublished = new LinkedHashMap<>();
         jdbc.query(
-                "select id, destination, last_error from " + found.name()
+                "select id, destination, last_error from " + outboxTable.name()
                         + " where participant = ? and held_by is null order by id",
-                (RowCallbackHandler) row -> left.put(
+                (RowCallbackHandler) row -> unpublished.put(
                         row.getLong(1),
                         row.getString(2) + (row.getString(3) == null ? "" : " (" + row.getString(3) + ")")),
                 owner);
-        found.delete(jdbc, List.copyOf(left.keySet()));
-        return List.copyOf(left.values());
+        outboxTable.delete(jdbc, List.copyOf(unpublished.keySet()));
+        return List.copyOf(unpublished.values());
     }
 }

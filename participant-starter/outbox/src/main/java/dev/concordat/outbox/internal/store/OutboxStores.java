@@ -40,9 +40,9 @@ public final class OutboxStores {
 
     /** Returns one store per database. */
     public List<OutboxStore> all() {
-        List<DataSource> present = databases.get();
-        stores.keySet().retainAll(present);
-        return present.stream()
+        List<DataSource> current = databases.get();
+        stores.keySet().retainAll(current);
+        return current.stream()
                 .map(database -> stores.computeIfAbsent(database, key -> new OutboxStore(key, owner, create)))
                 .toList();
     }

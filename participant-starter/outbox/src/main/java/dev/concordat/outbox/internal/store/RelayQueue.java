@@ -34,7 +34,7 @@ public final class RelayQueue {
 
     private static final int MAX_LARGE_BYTES = 8 * 1024 * 1024;
     private static final long FIRST_BACK_OFF_MILLIS = 250;
-    private static final long LONGEST_BACK_OFF_MILLIS = 15_000;
+    private static final long MAX_BACK_OFF_MILLIS = 15_000;
 
     /**
      * Applies to the following query only. PostgreSQL would otherwise keep a full scan that it planned while the table was
@@ -117,7 +117,7 @@ public final class RelayQueue {
                     break;
                 }
                 largeBytes += row.size();
-                message = large(row.id());
+                message = readLarge(row.id());
             }
             if (message != null) {
                 entries.add(new Entry(row.id(), row.attempts(), message));
@@ -169,7 +169,7 @@ public final class RelayQueue {
         return new Row(result.getLong(7), result.getInt(8), size, size <= INLINE_BYTES ? message(result) : null);
     }
 
-    private @Nullable Message large(long id) {
+    private @Nullable Message readLarge(long id) {
         List<Message> found = jdbc.query(
                 "select message_id, destination, message_key, lane, metadata, payload from " + table.name()
                         + " where id = ?",
@@ -212,7 +212,7 @@ public final class RelayQueue {
     }
 
     private static long backOffMillis(Entry entry) {
-        return Math.min(LONGEST_BACK_OFF_MILLIS, FIRST_BACK_OFF_MILLIS << Math.min(entry.attempts(), 10));
+        return Math.min(MAX_BACK_OFF_MILLIS, FIRST_BACK_OFF_MILLIS << Math.min(entry.attempts(), 10));
     }
 
     /** The hint keeps InnoDB from scanning the table, which would wait for the rows of prepared branches. */

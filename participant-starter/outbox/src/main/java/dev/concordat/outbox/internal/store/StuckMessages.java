@@ -9,7 +9,7 @@ import org.springframework.jdbc.core.RowMapper;
 public record StuckMessages(OutboxStores stores) {
 
     /** A message without its headers and payload, which may be confidential. */
-    public record Stuck(
+    public record StuckMessage(
             String id,
             String channel,
             String destination,
@@ -21,8 +21,8 @@ public record StuckMessages(OutboxStores stores) {
     public record Filter(@Nullable String id, @Nullable String destination) {}
 
     /** Returns up to {@code limit} messages, the oldest of each database first. */
-    public List<Stuck> list(Filter filter, int limit) {
-        RowMapper<Stuck> mapper = (row, number) -> new Stuck(
+    public List<StuckMessage> list(Filter filter, int limit) {
+        RowMapper<StuckMessage> mapper = (row, number) -> new StuckMessage(
                 row.getString(1),
                 row.getString(2),
                 row.getString(3),

@@ -16,11 +16,11 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.ClusterContact;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.protocol.ParticipantName;
@@ -38,9 +38,9 @@ class BranchAdmissionTest {
 
     private final CoordinatorContact contact = mock();
     private final ClusterContact cluster = mock();
-    private final SlotGate slots = mock();
+    private final SlotAllocator slots = mock();
     private final HeldTransactions held = mock();
-    private final Member orders = member();
+    private final DatabaseEntry orders = member();
     private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders));
     private final BranchScope scope = new BranchScope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
@@ -52,15 +52,15 @@ class BranchAdmissionTest {
         when(contact.of(any())).thenReturn(cluster);
     }
 
-    private Member member() {
+    private DatabaseEntry member() {
         JdbcResource resource = mock();
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
-        when(database.introduction())
+        when(database.metadata())
                 .thenReturn(
                         Optional.of(new ConnectionMetadata(HERE, "orders", "app", "app", false, "0", false, 1, false)));
-        return new Member(mock(), database, mock(DatabaseChecker.class));
+        return new DatabaseEntry(mock(), database, mock(DatabaseChecker.class));
     }
 
     @Test
@@ -89,7 +89,7 @@ class BranchAdmissionTest {
     @Test
     void databaseNotYetReachedIsNotConsideredFull() {
         when(slots.refusal(any(), anyInt())).thenReturn("full");
-        when(orders.database().introduction()).thenReturn(Optional.empty());
+        when(orders.database().metadata()).thenReturn(Optional.empty());
 
         assertThat(admission.refusal(scope)).isNull();
         when(contact.isOpen()).thenReturn(true);
@@ -100,55 +100,55 @@ class BranchAdmissionTest {
     void aDatabaseAdmitsBranchesThatHaveASlotAndACoordinator() {
         when(contact.isOpen()).thenReturn(true);
         assertThat(admission.admits(orders)).isFalse();
-        when(slots.admits(HERE)).thenReturn(true);
+        when(slots.hasFreeSlot(HERE)).thenReturn(true);
         assertThat(admission.admits(orders)).isTrue();
         when(contact.isOpen()).thenReturn(false);
         assertThat(admission.admits(orders)).isFalse();
     }
 
-    private static Vitals vitals() {
-        return new Vitals(10, List.of("a", "b"), List.of(), 0);
+    private static DatabaseStatus vitals() {
+        return new DatabaseStatus(10, List.of("a", "b"), List.of(), 0);
     }
 
     @Test
     void checkPassesThePreparedTransactionsToTheDatabase() {
-        when(orders.database().introduction()).thenReturn(Optional.empty());
-        when(orders.doctor().examine()).thenReturn(vitals());
+        when(orders.database().metadata()).thenReturn(Optional.empty());
+        when(orders.checker().check()).thenReturn(vitals());
 
-        assertThat(admission.examined(orders)).isEqualTo(vitals());
-        verify(orders.database()).saw(List.of("a", "b"));
+        assertThat(admission.check(orders)).isEqualTo(vitals());
+        verify(orders.database()).recordScan(List.of("a", "b"));
 
-        when(orders.doctor().examine()).thenThrow(new DataAccessResourceFailureException("away"));
-        assertThatThrownBy(() -> admission.examined(orders)).hasMessage("away");
-        verify(orders.database()).saw(null);
+        when(orders.checker().check()).thenThrow(new DataAccessResourceFailureException("away"));
+        assertThatThrownBy(() -> admission.check(orders)).hasMessage("away");
+        verify(orders.database()).recordScan(null);
     }
 
     @Test
     void slotGateIsUpdatedByEachCheck() {
-        when(orders.doctor().examine()).thenReturn(vitals());
+        when(orders.checker().check()).thenReturn(vitals());
         BranchAdmission learning = new BranchAdmission(
-                contact, new SlotGate(new SlotGate.Bounds(8, Duration.ZERO, Duration.ZERO)), () -> List.of(orders));
+                contact, new SlotAllocator(new SlotAllocator.Limits(8, Duration.ZERO, Duration.ZERO)), () -> List.of(orders));
         when(contact.isOpen()).thenReturn(true);
         assertThat(learning.admits(orders)).isTrue();
 
-        assertThat(learning.examined(orders)).isEqualTo(vitals());
+        assertThat(learning.check(orders)).isEqualTo(vitals());
 
         assertThat(learning.admits(orders)).as("8 are reserved, and 2 taken").isFalse();
     }
 
     @Test
     void pollsSlotsWhileABranchIsWaiting() throws InterruptedException {
-        admission.lookForSlots();
+        admission.scanOnShortage();
 
         verify(slots).awaitShortage();
-        verify(slots).glance(eq(HERE), any());
+        verify(slots).scanIfContended(eq(HERE), any());
     }
 
     @Test
     void unreachableDatabaseDoesNotStopThePolling() {
-        doThrow(new DataAccessResourceFailureException("away")).when(slots).glance(any(), any());
+        doThrow(new DataAccessResourceFailureException("away")).when(slots).scanIfContended(any(), any());
 
-        admission.lookForSlots();
+        admission.scanOnShortage();
 
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
@@ -157,9 +157,9 @@ class BranchAdmissionTest {
     void interruptWhileIdleSkipsThePoll() throws InterruptedException {
         doThrow(new InterruptedException()).when(slots).awaitShortage();
 
-        admission.lookForSlots();
+        admission.scanOnShortage();
 
         assertThat(Thread.interrupted()).isTrue();
-        verify(slots, never()).glance(any(), any());
+        verify(slots, never()).scanIfContended(any(), any());
     }
 }

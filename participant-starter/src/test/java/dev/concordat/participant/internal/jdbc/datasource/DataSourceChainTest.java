@@ -48,10 +48,10 @@ class DataSourceChainTest {
 
     @Test
     void dataSourceThatUnwrapsToAnEnlistingOneEnlists() throws SQLException {
-        DataSource telling = mock();
-        when(telling.isWrapperFor(EnlistingDataSource.class)).thenReturn(true);
+        DataSource transparent = mock();
+        when(transparent.isWrapperFor(EnlistingDataSource.class)).thenReturn(true);
 
-        assertThat(DataSourceChain.enlists(telling)).isTrue();
+        assertThat(DataSourceChain.enlists(transparent)).isTrue();
     }
 
     @Test
@@ -78,27 +78,27 @@ class DataSourceChainTest {
     @Test
     void poolIsFoundByUnwrapping() {
         try (HikariDataSource pool = new HikariDataSource()) {
-            assertThat(DataSourceChain.bottom(new DelegatingDataSource(pool))).isSameAs(pool);
-            assertThat(DataSourceChain.bottom(plain)).isSameAs(plain);
+            assertThat(DataSourceChain.unwrapPool(new DelegatingDataSource(pool))).isSameAs(pool);
+            assertThat(DataSourceChain.unwrapPool(plain)).isSameAs(plain);
         }
     }
 
     @Test
     void dataSourceThatThrowsOnUnwrapWrapsNothing() {
-        DataSource rude = new DelegatingDataSource(plain) {
+        DataSource throwing = new DelegatingDataSource(plain) {
             @Override
             public boolean isWrapperFor(Class<?> type) throws SQLException {
                 throw new SQLException("not supported");
             }
         };
-        DataSource untrue = new DelegatingDataSource(plain) {
+        DataSource misreporting = new DelegatingDataSource(plain) {
             @Override
             public boolean isWrapperFor(Class<?> type) {
                 return true;
             }
         };
 
-        assertThat(DataSourceChain.isWrapperFor(rude, HikariDataSource.class)).isFalse();
-        assertThat(DataSourceChain.bottom(untrue)).isSameAs(untrue);
+        assertThat(DataSourceChain.isWrapperFor(throwing, HikariDataSource.class)).isFalse();
+        assertThat(DataSourceChain.unwrapPool(misreporting)).isSameAs(misreporting);
     }
 }

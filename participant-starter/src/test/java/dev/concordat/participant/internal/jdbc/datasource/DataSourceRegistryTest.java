@@ -19,7 +19,7 @@ import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.ParticipantName;
@@ -41,32 +41,32 @@ class DataSourceRegistryTest {
 
     private final List<String> events = new ArrayList<>();
     private final HeldTransactions held = mock();
-    private final SlotGate slots = new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO));
+    private final SlotAllocator slots = new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO));
     private final Databases databases = new Databases(new ConnectionMetadataCache());
-    private final DataSourceRegistry arrivals = new DataSourceRegistry(
+    private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), held, slots),
-            (database, giveUp) -> events.add("start " + database.source()),
+            (database, abortStartup) -> events.add("start " + database.source()),
             database -> events.add("complete " + database.source()),
             new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
 
     private final ScriptedDatabase orders =
-            new ScriptedDatabase("app").leadsTo(1, "app", false).hasSlots(10);
+            new ScriptedDatabase("app").withIdentity(1, "app", false).withSlots(10);
 
-    private void arrive(String name, ScriptedDatabase database) {
-        arrivals.arrive(name, database, DataSourceRole.TAKES_PART);
+    private void register(String name, ScriptedDatabase database) {
+        dataSources.register(name, database, DataSourceRole.PARTICIPATING);
     }
 
     private List<String> members() {
-        return arrivals.members().stream().map(Member::source).toList();
+        return dataSources.entries().stream().map(DatabaseEntry::source).toList();
     }
 
     @Test
     void recoversImmediatelyAndCreatesTheFenceAfterMigrations() {
-        arrive("orders", orders);
+        register("orders", orders);
         assertThat(events).containsExactly("start orders");
 
-        arrivals.examine();
+        dataSources.verify();
 
         assertThat(events).containsExactly("start orders", "complete orders");
         assertThat(databases.all()).hasSize(1);
@@ -75,9 +75,9 @@ class DataSourceRegistryTest {
     @Test
     void poolerThatSharesServerSessionsFailsStartup() {
         ScriptedDatabase shared =
-                new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false).says(PROCESS, 21);
+                new ScriptedDatabase("app").behindPooler().withIdentity(1, "app", false).returnValue(PROCESS, 21);
 
-        assertThatThrownBy(() -> arrive("orders", shared))
+        assertThatThrownBy(() -> register("orders", shared))
                 .isInstanceOfSatisfying(UnfitDatabaseException.class, unfit -> assertThat(unfit.findings())
                         .singleElement()
                         .satisfies(finding -> assertThat(finding.remedy()).contains("pool_mode=session")))
@@ -87,70 +87,70 @@ class DataSourceRegistryTest {
 
     @Test
     void poolerFailsStartupOnlyIfItSwitchesSessions() {
-        ScriptedDatabase inTurns = new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false);
-        inTurns.says(PROCESS, 23)
+        ScriptedDatabase inTurns = new ScriptedDatabase("app").behindPooler().withIdentity(1, "app", false);
+        inTurns.returnValue(PROCESS, 23)
                 .once()
-                .says(PROCESS, 22)
+                .returnValue(PROCESS, 22)
                 .once()
-                .says(PROCESS, 21)
+                .returnValue(PROCESS, 21)
                 .once();
-        ScriptedDatabase kept = new ScriptedDatabase("app").isPooled().leadsTo(2, "app", false);
-        kept.says(PROCESS, 21).once().says(PROCESS, 22).once().says(PROCESS, 21).once();
+        ScriptedDatabase kept = new ScriptedDatabase("app").behindPooler().withIdentity(2, "app", false);
+        kept.returnValue(PROCESS, 21).once().returnValue(PROCESS, 22).once().returnValue(PROCESS, 21).once();
 
-        assertThatThrownBy(() -> arrive("in turns", inTurns)).isInstanceOf(UnfitDatabaseException.class);
-        arrive("kept", kept);
+        assertThatThrownBy(() -> register("in turns", inTurns)).isInstanceOf(UnfitDatabaseException.class);
+        register("kept", kept);
 
         assertThat(events).containsExactly("start kept");
     }
 
     @Test
     void skipsThePoolerCheckWithoutAPooler() {
-        arrive("orders", orders);
+        register("orders", orders);
 
         assertThat(orders.sent()).noneMatch(sql -> sql.contains(PROCESS));
     }
 
     @Test
     void unresponsivePoolerDoesNotFailStartup() {
-        arrive(
+        register(
                 "orders",
-                new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false).fails(PROCESS, "08006"));
+                new ScriptedDatabase("app").behindPooler().withIdentity(1, "app", false).failOn(PROCESS, "08006"));
 
         assertThat(events).containsExactly("start orders");
     }
 
     @Test
     void lateDataSourceIsCheckedOnRegistration() {
-        arrivals.examine();
+        dataSources.verify();
 
-        arrive("orders", orders);
+        register("orders", orders);
 
         assertThat(events).containsExactly("start orders", "complete orders");
     }
 
     @Test
     void wrapperOfAKnownDataSourceAddsNothing() {
-        arrive("orders", orders);
+        register("orders", orders);
 
-        arrivals.arrive("again", new DelegatingDataSource(orders), DataSourceRole.TAKES_PART);
+        dataSources.register("again", new DelegatingDataSource(orders), DataSourceRole.PARTICIPATING);
 
         assertThat(members()).containsExactly("orders");
     }
 
     @Test
     void delegatingOrExcludedDataSourceAddsNoDatabase() {
-        arrivals.arrive("passes on", orders, DataSourceRole.ENLISTED_BELOW);
-        arrivals.arrive("excluded", orders, DataSourceRole.EXCLUDED);
+        dataSources.register("passes on", orders, DataSourceRole.ENLISTED_BY_TARGET);
+        dataSources.register("excluded", orders, DataSourceRole.EXCLUDED);
 
         assertThat(members()).isEmpty();
     }
 
     @Test
     void duplicateDataSourceIsDroppedUnlessItsRoleDiffers() {
-        arrive("orders", orders);
-        arrive("same", new ScriptedDatabase("app").leadsTo(1, "app", false));
-        arrive("other role", new ScriptedDatabase("owner").leadsTo(1, "owner", false));
-        arrive("other database", new ScriptedDatabase("app").leadsTo(2, "app", false));
+        register("orders", orders);
+        register("same", new ScriptedDatabase("app").withIdentity(1, "app", false));
+        register("other role", new ScriptedDatabase("owner").withIdentity(1, "owner", false));
+        register("other database", new ScriptedDatabase("app").withIdentity(2, "app", false));
 
         assertThat(members()).containsExactly("orders", "other role", "other database");
         assertThat(databases.all()).hasSize(3);
@@ -159,25 +159,25 @@ class DataSourceRegistryTest {
 
     @Test
     void aStandbyIsRecoveredAndCheckedAfterItsPromotion() {
-        arrive("orders", orders.leadsTo(1, "app", true));
-        arrivals.examine();
-        arrivals.watch();
+        register("orders", orders.withIdentity(1, "app", true));
+        dataSources.verify();
+        dataSources.checkDatabases();
         assertThat(members()).containsExactly("orders");
         assertThat(events).isEmpty();
 
-        orders.leadsTo(1, "app", false);
-        arrivals.watch();
-        arrivals.watch();
+        orders.withIdentity(1, "app", false);
+        dataSources.checkDatabases();
+        dataSources.checkDatabases();
 
         assertThat(events).containsExactly("start orders", "complete orders");
     }
 
     @Test
     void standbysDoNotCountWhileAPrimaryParticipates() {
-        arrive("replica", new ScriptedDatabase("app").startedAt(5).leadsTo(1, "app", true));
-        arrive("reports", new ScriptedDatabase("app").leadsTo(2, "app", true));
-        arrive("orders", orders);
-        arrivals.examine();
+        register("replica", new ScriptedDatabase("app").startedAt(5).withIdentity(1, "app", true));
+        register("reports", new ScriptedDatabase("app").withIdentity(2, "app", true));
+        register("orders", orders);
+        dataSources.verify();
 
         assertThat(members()).containsExactly("orders");
         assertThat(databases.all()).hasSize(1);
@@ -186,46 +186,46 @@ class DataSourceRegistryTest {
 
     @Test
     void serverRestartDoesNotMakeASecondDataSourceAClone() {
-        arrive("orders", orders);
-        orders.startedAt(5).leadsTo(1, "app", false);
+        register("orders", orders);
+        orders.startedAt(5).withIdentity(1, "app", false);
 
-        arrive("same", new ScriptedDatabase("app").startedAt(5).leadsTo(1, "app", false));
-        arrive("clone", new ScriptedDatabase("app").startedAt(6).leadsTo(1, "app", false));
+        register("same", new ScriptedDatabase("app").startedAt(5).withIdentity(1, "app", false));
+        register("clone", new ScriptedDatabase("app").startedAt(6).withIdentity(1, "app", false));
 
         assertThat(members()).containsExactly("orders", "clone");
     }
 
     @Test
     void unreachableDatabaseIsRegisteredWhenItReturns() {
-        orders.fails("pg_database d", "08006");
-        arrive("orders", orders);
-        arrivals.examine();
+        orders.failOn("pg_database d", "08006");
+        register("orders", orders);
+        dataSources.verify();
         assertThat(events).isEmpty();
         assertThat(members()).containsExactly("orders");
 
-        orders.leadsTo(1, "app", false);
-        arrivals.watch();
-        arrivals.watch();
+        orders.withIdentity(1, "app", false);
+        dataSources.checkDatabases();
+        dataSources.checkDatabases();
 
         assertThat(events).containsExactly("start orders", "complete orders");
     }
 
     @Test
     void databaseThatReturnsDuringStartupIsRegisteredThen() {
-        orders.fails("pg_database d", "08006");
-        arrive("orders", orders);
-        orders.leadsTo(1, "app", false);
+        orders.failOn("pg_database d", "08006");
+        register("orders", orders);
+        orders.withIdentity(1, "app", false);
 
-        arrivals.examine();
+        dataSources.verify();
 
         assertThat(events).containsExactly("start orders", "complete orders");
     }
 
     @Test
     void databaseThatCannotPrepareFailsStartupAndIsNamed() {
-        arrive("orders", orders.hasSlots(0));
+        register("orders", orders.withSlots(0));
 
-        assertThatThrownBy(arrivals::examine)
+        assertThatThrownBy(dataSources::verify)
                 .isInstanceOf(UnfitDatabaseException.class)
                 .hasMessageContaining("'orders'")
                 .hasMessageContaining("max_prepared_transactions");
@@ -233,12 +233,12 @@ class DataSourceRegistryTest {
 
     @Test
     void databaseThatReturnsUnfitDoesNotStopTheService() {
-        orders.fails("pg_database d", "08006");
-        arrive("orders", orders);
-        arrivals.examine();
+        orders.failOn("pg_database d", "08006");
+        register("orders", orders);
+        dataSources.verify();
 
-        orders.leadsTo(1, "app", false).hasSlots(0);
-        arrivals.watch();
+        orders.withIdentity(1, "app", false).withSlots(0);
+        dataSources.checkDatabases();
 
         assertThat(events).contains("complete orders");
     }
@@ -246,21 +246,21 @@ class DataSourceRegistryTest {
     @Test
     void failedCheckOfOneDatabaseDoesNotSkipTheOthers() {
         ScriptedDatabase stock =
-                new ScriptedDatabase("app").leadsTo(2, "app", false).hasSlots(10);
-        arrive("orders", orders);
-        arrive("stock", stock);
-        orders.fails("max_prepared_transactions", "08006");
+                new ScriptedDatabase("app").withIdentity(2, "app", false).withSlots(10);
+        register("orders", orders);
+        register("stock", stock);
+        orders.failOn("max_prepared_transactions", "08006");
 
-        assertThatThrownBy(arrivals::watch).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(dataSources::checkDatabases).isInstanceOf(RuntimeException.class);
 
-        assertThat(arrivals.members().get(1).doctor().last()).isNotNull();
+        assertThat(dataSources.entries().get(1).checker().lastStatus()).isNotNull();
     }
 
     @Test
     void heldTransactionsEndWithTheApplication() {
-        arrive("orders", orders);
+        register("orders", orders);
 
-        arrivals.destroy();
+        dataSources.destroy();
 
         verify(held).close();
     }
@@ -276,15 +276,15 @@ class DataSourceRegistryTest {
     @Test
     void poolThatReplacesAClosedOneIsKept() {
         HikariDataSource closed = pool(orders, "app");
-        arrivals.arrive("closed", closed, DataSourceRole.TAKES_PART);
+        dataSources.register("closed", closed, DataSourceRole.PARTICIPATING);
         closed.close();
 
         try (HikariDataSource next = pool(orders, "app")) {
-            arrivals.arrive("next", next, DataSourceRole.TAKES_PART);
+            dataSources.register("next", next, DataSourceRole.PARTICIPATING);
 
             assertThat(members()).containsExactly("next");
             assertThat(events).containsExactly("start closed", "start next");
-            arrivals.destroy();
+            dataSources.destroy();
         }
     }
 
@@ -311,35 +311,35 @@ class DataSourceRegistryTest {
     @Test
     void loginWithTheSameRoleNeedsNoFurtherConnections() throws SQLException {
         try (HikariDataSource pool = pool(orders, "app")) {
-            arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
+            dataSources.register("orders", pool, DataSourceRole.PARTICIPATING);
             pool.setCredentials(Credentials.of("next", "secret"));
 
-            assertThatThrownBy(() -> work(new ScriptedDatabase("stranger").leadsTo(1, "stranger", false)))
+            assertThatThrownBy(() -> work(new ScriptedDatabase("stranger").withIdentity(1, "stranger", false)))
                     .isInstanceOf(BranchRefusedException.class);
 
-            assertThat(arrivals.members()).singleElement().satisfies(member -> {
-                assertThat(member.connections().isFormerLogin()).isFalse();
-                assertThat(member.connections().hasAnotherLogin()).isFalse();
+            assertThat(dataSources.entries()).singleElement().satisfies(entry -> {
+                assertThat(entry.connections().isFormerLogin()).isFalse();
+                assertThat(entry.connections().hasLoginChanged()).isFalse();
             });
-            arrivals.destroy();
+            dataSources.destroy();
         }
     }
 
     @Test
     void changedLoginGetsConnectionsAlongsideTheFormerOnes() throws SQLException {
         try (HikariDataSource pool = pool(orders, "app")) {
-            arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
+            dataSources.register("orders", pool, DataSourceRole.PARTICIPATING);
             pool.setCredentials(Credentials.of("next", "secret"));
-            ScriptedDatabase next = new ScriptedDatabase("next").leadsTo(1, "next", false);
-            orders.leadsTo(1, "next", false);
+            ScriptedDatabase next = new ScriptedDatabase("next").withIdentity(1, "next", false);
+            orders.withIdentity(1, "next", false);
 
             work(next);
 
             assertThat(members()).containsExactly("orders", "orders");
-            assertThat(arrivals.members())
-                    .extracting(member -> member.connections().isFormerLogin())
+            assertThat(dataSources.entries())
+                    .extracting(entry -> entry.connections().isFormerLogin())
                     .containsExactly(true, false);
-            arrivals.destroy();
+            dataSources.destroy();
         }
     }
 }

@@ -20,41 +20,41 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class EnlistingPostProcessorTest {
 
     private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
-    private final DataSourceRegistry arrivals = mock();
-    private final EnlistmentStatus takingPart = new EnlistmentStatus(beans);
+    private final DataSourceRegistry dataSources = mock();
+    private final EnlistmentStatus enlistmentStatus = new EnlistmentStatus(beans);
     private final EnlistingPostProcessor processor = new EnlistingPostProcessor(
-            beans, new Exclusions(null, Set.of("reports")), () -> arrivals, mock(), takingPart);
+            beans, new Exclusions(null, Set.of("reports")), () -> dataSources, mock(), enlistmentStatus);
     private final DataSource server =
             new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
 
-    private Object givenOut(DataSource made, String name) {
-        return processor.postProcessAfterInitialization(made, name);
+    private Object postProcess(DataSource created, String name) {
+        return processor.postProcessAfterInitialization(created, name);
     }
 
     @Test
     void participatingDataSourceIsRegisteredBeforeItIsExposed() {
-        assertThat(givenOut(server, "orders")).isInstanceOf(EnlistingDataSource.class);
+        assertThat(postProcess(server, "orders")).isInstanceOf(EnlistingDataSource.class);
 
-        verify(arrivals).arrive("orders", server, DataSourceRole.TAKES_PART);
-        takingPart.isLetOut("reports");
-        assertThat(takingPart.isImpossible()).isFalse();
+        verify(dataSources).register("orders", server, DataSourceRole.PARTICIPATING);
+        enlistmentStatus.markExcluded("reports");
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isFalse();
     }
 
     @Test
     void excludedDataSourceIsUnchanged() {
-        assertThat(givenOut(server, "reports")).isSameAs(server);
+        assertThat(postProcess(server, "reports")).isSameAs(server);
 
-        verify(arrivals).arrive("reports", server, DataSourceRole.EXCLUDED);
-        assertThat(takingPart.isImpossible()).isTrue();
+        verify(dataSources).register("reports", server, DataSourceRole.EXCLUDED);
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
     }
 
     @Test
     void embeddedDataSourceRefusesWorkAndIsNotUsedInPhaseTwo() {
         DataSource embedded = new DriverManagerDataSource("jdbc:h2:mem:post-processor", "sa", "");
 
-        assertThat(givenOut(embedded, "tests")).isInstanceOf(RefusingDataSource.class);
+        assertThat(postProcess(embedded, "tests")).isInstanceOf(RefusingDataSource.class);
 
-        verifyNoInteractions(arrivals);
+        verifyNoInteractions(dataSources);
     }
 
     @Test
@@ -62,11 +62,11 @@ class EnlistingPostProcessorTest {
         beans.addBean("scopedTarget.tenant", server);
         DataSource proxy = new DelegatingDataSource();
 
-        assertThat(givenOut(proxy, "tenant")).isSameAs(proxy);
-        assertThat(givenOut(server, "scopedTarget.tenant")).isInstanceOf(EnlistingDataSource.class);
+        assertThat(postProcess(proxy, "tenant")).isSameAs(proxy);
+        assertThat(postProcess(server, "scopedTarget.tenant")).isInstanceOf(EnlistingDataSource.class);
 
-        verify(arrivals).arrive("tenant", proxy, DataSourceRole.ENLISTED_BELOW);
-        verify(arrivals).arrive("tenant", server, DataSourceRole.TAKES_PART);
+        verify(dataSources).register("tenant", proxy, DataSourceRole.ENLISTED_BY_TARGET);
+        verify(dataSources).register("tenant", server, DataSourceRole.PARTICIPATING);
     }
 
     @Test
@@ -74,10 +74,10 @@ class EnlistingPostProcessorTest {
         DataSource enlisting = new EnlistingDataSource(server, mock());
         DataSource refusing = new RefusingDataSource(server, "tests");
 
-        assertThat(givenOut(enlisting, "orders")).isSameAs(enlisting);
-        assertThat(givenOut(refusing, "tests")).isSameAs(refusing);
+        assertThat(postProcess(enlisting, "orders")).isSameAs(enlisting);
+        assertThat(postProcess(refusing, "tests")).isSameAs(refusing);
 
-        verifyNoInteractions(arrivals);
+        verifyNoInteractions(dataSources);
     }
 
     /** The wrappers of other post-processors then end up inside the enlisting DataSource. */

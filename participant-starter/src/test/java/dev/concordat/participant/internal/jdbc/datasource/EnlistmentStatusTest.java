@@ -19,7 +19,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class EnlistmentStatusTest {
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-    private final EnlistmentStatus takingPart = new EnlistmentStatus(beans);
+    private final EnlistmentStatus enlistmentStatus = new EnlistmentStatus(beans);
 
     private static DataSource embedded() {
         return new DriverManagerDataSource("jdbc:h2:mem:taking-part", "sa", "");
@@ -27,44 +27,44 @@ class EnlistmentStatusTest {
 
     @Test
     void participationIsPossibleWithoutAnyDatabase() {
-        assertThat(takingPart.isImpossible()).isFalse();
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isFalse();
     }
 
     @Test
     void participationIsImpossibleIfAllAreEmbeddedOrExcluded() {
-        assertThat(takingPart.refusing("tests", embedded())).isInstanceOf(RefusingDataSource.class);
-        assertThat(takingPart.isImpossible()).isTrue();
-        takingPart.isLetOut("reports");
-        assertThat(takingPart.isImpossible()).isTrue();
+        assertThat(enlistmentStatus.wrapEmbedded("tests", embedded())).isInstanceOf(RefusingDataSource.class);
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
+        enlistmentStatus.markExcluded("reports");
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
 
-        takingPart.takesPart("orders");
+        enlistmentStatus.markParticipating("orders");
 
-        assertThat(takingPart.isImpossible()).isFalse();
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isFalse();
     }
 
     @Test
     void participationIsImpossibleIfTheOnlyDataSourceIsExcluded() {
-        takingPart.isLetOut("reports");
+        enlistmentStatus.markExcluded("reports");
 
-        assertThat(takingPart.isImpossible()).isTrue();
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
     }
 
     @Test
     void createsPendingDataSourcesToDetermineTheStatus() {
-        takingPart.isLetOut("reports");
+        enlistmentStatus.markExcluded("reports");
         beans.registerBeanDefinition("orders", new RootBeanDefinition(DataSource.class, () -> {
-            takingPart.takesPart("orders");
+            enlistmentStatus.markParticipating("orders");
             return embedded();
         }));
 
-        assertThat(takingPart.isImpossible()).isFalse();
+        assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isFalse();
     }
 
     @Test
     void embeddedDataSourceIsWarnedAboutOnce(CapturedOutput output) {
-        takingPart.refusing("tests", embedded());
+        enlistmentStatus.wrapEmbedded("tests", embedded());
         assertThat(output).contains("dataSource=tests");
-        takingPart.refusing("tests", embedded());
+        enlistmentStatus.wrapEmbedded("tests", embedded());
 
         assertThat(output.getAll().lines().filter(line -> line.contains("dataSource=tests")))
                 .hasSize(1);

@@ -17,31 +17,31 @@ class FormerLoginsTest {
     private final DataSource orders = mock();
     private final DataSource stock = mock();
 
-    private static Member member(DataSource of, boolean strange, boolean former) {
-        PhaseTwoDatabase connections = mock();
-        when(connections.plain()).thenReturn(of);
-        when(connections.hasAnotherLogin()).thenReturn(strange);
+    private static DatabaseEntry member(DataSource of, boolean strange, boolean former) {
+        PhaseTwoPool connections = mock();
+        when(connections.applicationDataSource()).thenReturn(of);
+        when(connections.hasLoginChanged()).thenReturn(strange);
         when(connections.isFormerLogin()).thenReturn(former);
-        return new Member(connections, mock(ParticipatingDatabase.class), mock());
+        return new DatabaseEntry(connections, mock(ParticipatingDatabase.class), mock());
     }
 
-    private static Member former(DataSource of) {
+    private static DatabaseEntry former(DataSource of) {
         return member(of, true, true);
     }
 
-    private static Member refused(DataSource of, Exception why) throws SQLException {
-        Member member = former(of);
-        when(member.database().introduce()).thenThrow(why);
-        return member;
+    private static DatabaseEntry refused(DataSource of, Exception reason) throws SQLException {
+        DatabaseEntry entry = former(of);
+        when(entry.database().fetchMetadata()).thenThrow(reason);
+        return entry;
     }
 
     @Test
     void findsDataSourcesWhoseCurrentLoginHasNoConnections() {
-        Member left = former(orders);
-        Member leftToo = former(orders);
-        Member known = member(stock, false, false);
+        DatabaseEntry left = former(orders);
+        DatabaseEntry leftToo = former(orders);
+        DatabaseEntry known = member(stock, false, false);
 
-        assertThat(FormerLogins.strange(List.of(left, known, leftToo, former(stock))))
+        assertThat(FormerLogins.withChangedLogin(List.of(left, known, leftToo, former(stock))))
                 .containsExactly(List.of(left, leftToo));
     }
 
@@ -58,16 +58,16 @@ class FormerLoginsTest {
         SQLException pool = new SQLException(
                 "no connection",
                 new IllegalStateException(new SQLException("password authentication failed", "28P01")));
-        Member retired = refused(orders, pool);
-        Member inUse = member(orders, false, false);
-        when(inUse.database().introduce()).thenThrow(pool);
+        DatabaseEntry retired = refused(orders, pool);
+        DatabaseEntry inUse = member(orders, false, false);
+        when(inUse.database().fetchMetadata()).thenThrow(pool);
 
         assertThat(FormerLogins.retired(List.of(retired, inUse))).containsExactly(retired);
     }
 
     @Test
     void oldestLoginsAreRetiredBeyondTheLimit() {
-        List<Member> all = IntStream.range(0, 10).mapToObj(i -> former(orders)).toList();
+        List<DatabaseEntry> all = IntStream.range(0, 10).mapToObj(i -> former(orders)).toList();
 
         assertThat(FormerLogins.retired(all)).isEqualTo(all.subList(0, 2));
     }

@@ -5,7 +5,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
@@ -17,31 +17,31 @@ class PreparedMetersTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    private static DatabaseChecker saw(@Nullable Vitals vitals) {
-        DatabaseChecker doctor = mock();
-        when(doctor.last()).thenReturn(vitals);
-        return doctor;
+    private static DatabaseChecker checkerWith(@Nullable DatabaseStatus databaseStatus) {
+        DatabaseChecker checker = mock();
+        when(checker.lastStatus()).thenReturn(databaseStatus);
+        return checker;
     }
 
-    private double shown(ParticipantMetric metric) {
+    private double gaugeValue(ParticipantMetric metric) {
         return registry.get(metric.getName()).gauge().value();
     }
 
     @Test
     void showsTheDatabaseWithTheFewestFreeSlots() {
-        Vitals wide = new Vitals(3, List.of(), List.of(), 50);
-        Vitals tight = new Vitals(4, List.of("a", "b"), List.of(), 7);
-        new PreparedMeters(() -> List.of(saw(wide), saw(null), saw(tight))).bindTo(registry);
+        DatabaseStatus wide = new DatabaseStatus(3, List.of(), List.of(), 50);
+        DatabaseStatus tight = new DatabaseStatus(4, List.of("a", "b"), List.of(), 7);
+        new PreparedMeters(() -> List.of(checkerWith(wide), checkerWith(null), checkerWith(tight))).bindTo(registry);
 
-        assertThat(shown(ParticipantMetric.SLOTS_USED)).isEqualTo(2);
-        assertThat(shown(ParticipantMetric.SLOTS_MAX)).isEqualTo(4);
-        assertThat(shown(ParticipantMetric.OLDEST_PREPARED)).isEqualTo(7);
+        assertThat(gaugeValue(ParticipantMetric.SLOTS_USED)).isEqualTo(2);
+        assertThat(gaugeValue(ParticipantMetric.SLOTS_MAX)).isEqualTo(4);
+        assertThat(gaugeValue(ParticipantMetric.OLDEST_PREPARED)).isEqualTo(7);
     }
 
     @Test
     void showsNoValueBeforeTheFirstCheck() {
-        new PreparedMeters(() -> List.of(saw(null))).bindTo(registry);
+        new PreparedMeters(() -> List.of(checkerWith(null))).bindTo(registry);
 
-        assertThat(shown(ParticipantMetric.SLOTS_USED)).isNaN();
+        assertThat(gaugeValue(ParticipantMetric.SLOTS_USED)).isNaN();
     }
 }

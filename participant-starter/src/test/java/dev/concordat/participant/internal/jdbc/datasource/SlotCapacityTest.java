@@ -7,7 +7,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,20 +20,20 @@ class SlotCapacityTest {
 
     private final SlotCapacity capacity = new SlotCapacity(2);
 
-    private static Member pool(String name, int size, int slots, long serverStart) {
-        ConnectionMetadata introduction = mock();
-        when(introduction.database()).thenReturn(new DatabaseIdentity("server", name.hashCode(), serverStart));
-        Member member = mock(RETURNS_DEEP_STUBS);
-        when(member.source()).thenReturn(name);
-        when(member.connections().applicationSize()).thenReturn(size);
-        when(member.doctor().last()).thenReturn(new Vitals(slots, List.of(), List.of(), 0));
-        when(member.database().introduction()).thenReturn(Optional.of(introduction));
-        return member;
+    private static DatabaseEntry pool(String name, int size, int slots, long serverStart) {
+        ConnectionMetadata metadata = mock();
+        when(metadata.database()).thenReturn(new DatabaseIdentity("server", name.hashCode(), serverStart));
+        DatabaseEntry entry = mock(RETURNS_DEEP_STUBS);
+        when(entry.source()).thenReturn(name);
+        when(entry.connections().applicationPoolSize()).thenReturn(size);
+        when(entry.checker().lastStatus()).thenReturn(new DatabaseStatus(slots, List.of(), List.of(), 0));
+        when(entry.database().metadata()).thenReturn(Optional.of(metadata));
+        return entry;
     }
 
     @Test
     void addsUpThePoolsOfOneServerAndWarnsOnce(CapturedOutput output) {
-        List<Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
+        List<DatabaseEntry> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
 
         capacity.check(pools);
         capacity.check(pools);

@@ -31,7 +31,7 @@ class StrayDataSourcesTest {
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     private final DataSource server = new ScriptedDatabase("app");
     private final DataSource embedded = new DriverManagerDataSource("jdbc:h2:mem:strays", "sa", "");
-    private final DataSource outOfReach =
+    private final DataSource unreachable =
             new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
 
     private void check(String... excluded) {
@@ -64,7 +64,7 @@ class StrayDataSourcesTest {
 
     @Test
     void unreachableDataSourceOnlyCausesAWarning(CapturedOutput output) {
-        beans.registerSingleton("template", new JdbcTemplate(outOfReach));
+        beans.registerSingleton("template", new JdbcTemplate(unreachable));
 
         check();
 
@@ -75,7 +75,7 @@ class StrayDataSourcesTest {
     void acceptsBeansWithAnExcludedOrEnlistingDataSource(CapturedOutput output) {
         beans.registerSingleton("reports", server);
         beans.registerSingleton("excluded", new JdbcTemplate(server));
-        beans.registerSingleton("enlisting", new JdbcTemplate(new EnlistingDataSource(outOfReach, mock())));
+        beans.registerSingleton("enlisting", new JdbcTemplate(new EnlistingDataSource(unreachable, mock())));
 
         check("reports");
 

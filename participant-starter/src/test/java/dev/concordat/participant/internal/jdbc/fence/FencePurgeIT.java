@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
@@ -42,7 +42,7 @@ class FencePurgeIT {
     @BeforeEach
     void createTable() {
         batches.clear();
-        jdbc.execute("drop table if exists concordat_fence; " + PostgresParts.fenceScript());
+        jdbc.execute("drop table if exists concordat_fence; " + PostgresTestSupport.fenceScript());
     }
 
     @AfterAll

@@ -22,8 +22,8 @@ class JdbcFenceJournalTest {
     private static final String INSERT = "insert into";
 
     private final ScriptedDatabase database = new ScriptedDatabase("app")
-            .says("to_regclass", "the \"own\" schema")
-            .says(INSERT, 1);
+            .returnValue("to_regclass", "the \"own\" schema")
+            .returnValue(INSERT, 1);
     private final JdbcFenceJournal journal = new JdbcFenceJournal(
             database, new Gid.Owner("concordat", new ParticipantName("bank")), Duration.ofMillis(200));
 
@@ -48,38 +48,38 @@ class JdbcFenceJournalTest {
 
     @Test
     void readsTheKindOfARow() {
-        database.answers("select kind", "kind", new Object[] {"tombstone"});
+        database.returnRows("select kind", "kind", new Object[] {"tombstone"});
 
         assertThat(journal.find(KEY)).contains(FenceKind.TOMBSTONE);
     }
 
     @Test
     void tombstoneIsWrittenInItsOwnTransactionWithALockTimeout() {
-        assertThat(journal.leaveTombstone(KEY)).isTrue();
+        assertThat(journal.writeTombstone(KEY)).isTrue();
 
         assertThat(database.sent()).hasSize(4).endsWith("commit").contains("set local lock_timeout = 200");
     }
 
     @Test
     void writesNoTombstoneIfARowExists() {
-        database.answers(INSERT, "value");
+        database.returnRows(INSERT, "value");
 
-        assertThat(journal.leaveTombstone(KEY)).isFalse();
+        assertThat(journal.writeTombstone(KEY)).isFalse();
     }
 
     @Test
     void writesNoTombstoneIfTheKeyIsLocked() {
-        database.fails(INSERT, "55P03");
+        database.failOn(INSERT, "55P03");
 
-        assertThat(journal.leaveTombstone(KEY)).isFalse();
+        assertThat(journal.writeTombstone(KEY)).isFalse();
         assertThat(database.sent()).endsWith("rollback");
     }
 
     @Test
     void otherFailuresArePropagated() {
-        database.fails(INSERT, "53100");
+        database.failOn(INSERT, "53100");
 
-        assertThatThrownBy(() -> journal.leaveTombstone(KEY)).isInstanceOf(DataAccessException.class);
+        assertThatThrownBy(() -> journal.writeTombstone(KEY)).isInstanceOf(DataAccessException.class);
         assertThat(database.sent()).endsWith("rollback");
     }
 }

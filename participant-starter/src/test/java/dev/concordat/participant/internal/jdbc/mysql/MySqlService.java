@@ -46,7 +46,7 @@ final class MySqlService implements AutoCloseable {
                 "spring.main.banner-mode",
                 "off",
                 "spring.application.name",
-                XaBench.OWNER.participant().value(),
+                XaFixture.OWNER.participant().value(),
                 "spring.autoconfigure.exclude",
                 excluded,
                 "spring.flyway.enabled",
@@ -65,7 +65,7 @@ final class MySqlService implements AutoCloseable {
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext beans) -> databases.forEach(
-                        (name, database) -> beans.registerBean(name, DataSource.class, () -> XaBench.pool(database))))
+                        (name, database) -> beans.registerBean(name, DataSource.class, () -> XaFixture.pool(database))))
                 .run(all.entrySet().stream()
                         .map(entry -> "--" + entry.getKey() + "=" + entry.getValue())
                         .toArray(String[]::new));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.Letter;
@@ -68,7 +68,7 @@ class MySqlServiceIT {
     }
 
     private static JdbcTemplate plain(Database database) {
-        return new JdbcTemplate(Bench.dataSource(database));
+        return new JdbcTemplate(JdbcFixture.dataSource(database));
     }
 
     private static List<String> texts(Database database, String table) {
@@ -76,7 +76,7 @@ class MySqlServiceIT {
     }
 
     private static List<BranchKey> call(Runnable work) {
-        return XaBench.call(newKey("1"), PrepareMode.ON_RETURN, work);
+        return XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, work);
     }
 
     @Test
@@ -164,12 +164,12 @@ class MySqlServiceIT {
 
     @Test
     void preparedBranchIsFinishedBeforeAMigrationAltersItsTable(@TempDir Path migrations) throws IOException {
-        try (XaBench before = new XaBench(database)) {
+        try (XaFixture before = new XaFixture(database)) {
             BranchKey prepared = before.prepare("a");
             String outcomes = "{\"outcomes\":[{\"transaction\":\"" + prepared.transaction()
                     + "\",\"branch\":\"1\",\"outcome\":\"commit\"}]}";
-            coordinator.behave(request -> request.path().endsWith("outcomes")
-                    ? new StubCoordinator.Answer(200, outcomes)
+            coordinator.respondWith(request -> request.path().endsWith("outcomes")
+                    ? new StubCoordinator.Response(200, outcomes)
                     : StubCoordinator.committing(request));
         }
         Files.writeString(

@@ -21,7 +21,7 @@ class MySqlTraitsTest {
                 "rollback work"
             })
     void findsCommandsThatEndATransaction(String sql) {
-        assertThat(MySqlTraits.read(sql).endsTransaction()).isNotNull();
+        assertThat(MySqlTraits.parse(sql).transactionCommand()).isNotNull();
     }
 
     @ParameterizedTest
@@ -39,7 +39,7 @@ class MySqlTraitsTest {
                 "select 'open"
             })
     void ignoresLiteralsCommentsAndSimilarStatements(String sql) {
-        assertThat(MySqlTraits.read(sql).endsTransaction()).isNull();
+        assertThat(MySqlTraits.parse(sql).transactionCommand()).isNull();
     }
 
     @ParameterizedTest
@@ -55,20 +55,20 @@ class MySqlTraitsTest {
                 "insert into_x values (1)||into_x"
             })
     void findsTheWrittenTable(String sql, @Nullable String schema, String name) {
-        assertThat(MySqlTraits.read(sql).targets()).containsExactly(new MySqlTraits.Table(schema, name));
+        assertThat(MySqlTraits.parse(sql).targets()).containsExactly(new MySqlTraits.Table(schema, name));
     }
 
     @Test
     void namesNoTargetOfAnUpdateThatJoins() {
-        assertThat(MySqlTraits.read("update a join b on a.i = b.i set b.n = 1").targets())
+        assertThat(MySqlTraits.parse("update a join b on a.i = b.i set b.n = 1").targets())
                 .isEmpty();
     }
 
     @Test
     void onlyPlainQueriesSeemToRead() {
-        assertThat(MySqlTraits.read("(select 'update') union select 2").seemsToRead())
+        assertThat(MySqlTraits.parse("(select 'update') union select 2").likelyReadOnly())
                 .isTrue();
-        assertThat(MySqlTraits.read("select 1 for update").seemsToRead()).isFalse();
-        assertThat(MySqlTraits.read("call p()").seemsToRead()).isFalse();
+        assertThat(MySqlTraits.parse("select 1 for update").likelyReadOnly()).isFalse();
+        assertThat(MySqlTraits.parse("call p()").likelyReadOnly()).isFalse();
     }
 }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.MySqlDriver;
@@ -47,7 +47,7 @@ final class ReplicatedServers implements AutoCloseable {
     }
 
     private static Map<String, @Nullable Object> query(LocalMySql server, String sql) {
-        return new JdbcTemplate(Bench.dataSource(server.admin())).queryForMap(sql);
+        return new JdbcTemplate(JdbcFixture.dataSource(server.admin())).queryForMap(sql);
     }
 
     /** Sets one of the primary's semisynchronous variables, named without their common prefix. */

@@ -33,81 +33,81 @@ import org.springframework.dao.DuplicateKeyException;
 @Timeout(120)
 class XaConversationIT {
 
-    private static final Map<MySqlDriver, XaBench> BENCHES = new HashMap<>();
+    private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();
 
-    private final XaBench bench;
+    private final XaFixture fixture;
     private final BranchKey key = newKey("1");
 
     XaConversationIT(MySqlDriver driver) {
-        this.bench = BENCHES.computeIfAbsent(
-                driver, any -> new XaBench(driver.of(MySqlServer.shared().createDatabase())));
+        this.fixture = FIXTURES.computeIfAbsent(
+                driver, any -> new XaFixture(driver.of(MySqlServer.shared().createDatabase())));
     }
 
     @AfterEach
     void clear() {
-        bench.clear();
+        fixture.clear();
     }
 
     @AfterAll
     static void close() {
-        BENCHES.values().forEach(XaBench::close);
-        BENCHES.clear();
+        FIXTURES.values().forEach(XaFixture::close);
+        FIXTURES.clear();
     }
 
     private void call(String branch, Runnable work) {
-        XaBench.call(
+        XaFixture.call(
                 key.withBranch(new BranchId(branch)),
                 PrepareMode.ON_REQUEST,
-                () -> bench.local.executeWithoutResult(status -> work.run()));
+                () -> fixture.local.executeWithoutResult(status -> work.run()));
     }
 
     @Test
     void laterCallsSeeEarlierWritesAndAFailedCallIsUndone() {
-        call("1", () -> bench.write("a"));
-        call("2", () -> assertThat(bench.jdbc.update("update note set n = 1 where text = 'a'"))
+        call("1", () -> fixture.write("a"));
+        call("2", () -> assertThat(fixture.jdbc.update("update note set n = 1 where text = 'a'"))
                 .isOne());
         assertThatThrownBy(() -> call("3", () -> {
-                    bench.write("undone");
-                    bench.write("a");
+                    fixture.write("undone");
+                    fixture.write("a");
                 }))
                 .isInstanceOf(DuplicateKeyException.class);
-        call("4", () -> bench.write("b"));
+        call("4", () -> fixture.write("b"));
 
-        assertThat(bench.send(Order.PREPARE, key)).isEqualTo(Vote.PREPARED);
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("a", "b");
-        assertThat(bench.plain.queryForList("select kind from concordat_fence", String.class))
+        assertThat(fixture.send(Order.PREPARE, key)).isEqualTo(Vote.PREPARED);
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("a", "b");
+        assertThat(fixture.plain.queryForList("select kind from concordat_fence", String.class))
                 .containsExactly("work");
     }
 
     @Test
     void anotherInstanceFindsTheHolderAndItsAbortPreventsThePrepare() {
-        try (XaBench other = new XaBench(bench.database, bench.database, XaBench.OWNER, "i-2")) {
-            call("1", () -> bench.write("a"));
+        try (XaFixture other = new XaFixture(fixture.database, fixture.database, XaFixture.OWNER, "i-2")) {
+            call("1", () -> fixture.write("a"));
 
-            assertThat(other.resource.holderElsewhere(key.transaction())).contains("i-1");
-            assertThat(bench.resource.holderElsewhere(key.transaction())).isEmpty();
+            assertThat(other.resource.findRemoteHolder(key.transaction())).contains("i-1");
+            assertThat(fixture.resource.findRemoteHolder(key.transaction())).isEmpty();
             assertThat(other.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 
-            assertThat(bench.send(Order.PREPARE, key)).isEqualTo(Vote.REFUSED);
-            assertThat(other.resource.holderElsewhere(key.transaction())).isEmpty();
-            assertThat(bench.inDoubt()).isEmpty();
+            assertThat(fixture.send(Order.PREPARE, key)).isEqualTo(Vote.REFUSED);
+            assertThat(other.resource.findRemoteHolder(key.transaction())).isEmpty();
+            assertThat(fixture.inDoubt()).isEmpty();
         }
     }
 
     @Test
     void abortCancelsARunningStatementAndReleasesTheLocks() {
-        call("1", () -> bench.write("a"));
+        call("1", () -> fixture.write("a"));
         CompletableFuture<Void> slow = CompletableFuture.runAsync(
-                () -> call("2", () -> bench.jdbc.queryForList("select sleep(100) from note")));
+                () -> call("2", () -> fixture.jdbc.queryForList("select sleep(100) from note")));
         await().atMost(Duration.ofSeconds(60))
                 .until(() ->
-                        bench.plain.queryForList("show processlist").toString().contains("sleep(100)"));
+                        fixture.plain.queryForList("show processlist").toString().contains("sleep(100)"));
 
-        assertThat(bench.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
+        assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 
         assertThat(slow).failsWithin(Duration.ofSeconds(60)).withThrowableOfType(ExecutionException.class);
-        assertThat(bench.send(Order.COMMIT, bench.prepare("a"))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.send(Order.COMMIT, fixture.prepare("a"))).isEqualTo(CommitResult.DONE);
     }
 }

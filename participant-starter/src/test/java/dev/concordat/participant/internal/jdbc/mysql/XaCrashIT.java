@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.protocol.AbortResult;
@@ -40,13 +40,13 @@ class XaCrashIT {
 
     private static final LocalMySql SERVER =
             LocalMySql.start("--log-bin", "--sync-binlog=1", "--innodb-rollback-on-timeout");
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    private final XaBench bench = new XaBench(SERVER.createDatabase());
+    private final XaFixture fixture = new XaFixture(SERVER.createDatabase());
 
     @AfterEach
     void close() {
-        bench.close();
+        fixture.close();
     }
 
     @AfterAll
@@ -55,28 +55,28 @@ class XaCrashIT {
     }
 
     private void eventually(Order order, BranchKey key, Object result) {
-        await().atMost(BOUND).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> bench.send(order, key)
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).ignoreExceptions().until(() -> fixture.send(order, key)
                 .equals(result));
     }
 
     @Test
     void preparedBranchesSurviveAKillOfTheServerAndOpenOnesDoNot() {
-        BranchKey committed = bench.prepare("committed");
-        BranchKey aborted = bench.prepare("aborted");
+        BranchKey committed = fixture.prepare("committed");
+        BranchKey aborted = fixture.prepare("aborted");
 
-        assertThatThrownBy(() -> bench.branch(newKey("1"), () -> {
-                    bench.write("open");
+        assertThatThrownBy(() -> fixture.branch(newKey("1"), () -> {
+                    fixture.write("open");
                     SERVER.crash();
                     SERVER.restart();
                 }))
                 .isInstanceOf(RuntimeException.class);
 
-        await().atMost(BOUND).ignoreExceptions().untilAsserted(() -> assertThat(bench.inDoubt())
+        await().atMost(LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(fixture.inDoubt())
                 .containsExactly(committed, aborted));
         eventually(Order.COMMIT, committed, CommitResult.DONE);
         eventually(Order.ABORT, aborted, AbortResult.DONE);
-        assertThat(bench.send(Order.COMMIT, bench.prepare("later"))).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("committed", "later");
+        assertThat(fixture.send(Order.COMMIT, fixture.prepare("later"))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("committed", "later");
     }
 
     /** Resetting a connection that still holds its prepared branch makes MariaDB lose the next XA COMMIT. */
@@ -84,41 +84,41 @@ class XaCrashIT {
     void commitThatMariaDbOnlyReportsIsRetriedUntilItIsReal() throws SQLException {
         assumeTrue(SERVER.isMariaDb());
         BranchKey key = newKey("1");
-        String xid = Xid.of(new Gid(XaBench.OWNER, key, BOUND), bench.database.name())
+        String xid = Xid.of(new Gid(XaFixture.OWNER, key, LIMIT), fixture.database.name())
                 .sql();
         try (Connection connection = DriverManager.getConnection(
-                bench.database.url() + "&useResetConnection=true", bench.database.user(), bench.database.password())) {
-            Bench.execute(connection, "xa start " + xid);
-            Bench.execute(connection, "insert into note (text) values ('a')");
-            Bench.execute(connection, new FenceTable(FenceTable.NAME).insertWork(XaBench.OWNER, key));
-            Bench.execute(connection, "xa end " + xid);
-            Bench.execute(connection, "xa prepare " + xid);
+                fixture.database.url() + "&useResetConnection=true", fixture.database.user(), fixture.database.password())) {
+            JdbcFixture.execute(connection, "xa start " + xid);
+            JdbcFixture.execute(connection, "insert into note (text) values ('a')");
+            JdbcFixture.execute(connection, new FenceTable(FenceTable.NAME).insertWork(XaFixture.OWNER, key));
+            JdbcFixture.execute(connection, "xa end " + xid);
+            JdbcFixture.execute(connection, "xa prepare " + xid);
             connection.unwrap(org.mariadb.jdbc.Connection.class).reset();
         }
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThat(bench.send(Order.COMMIT, key))
-                    .isEqualTo(bench.notes().isEmpty() ? CommitResult.RETRY : CommitResult.DONE);
+            assertThat(fixture.send(Order.COMMIT, key))
+                    .isEqualTo(fixture.notes().isEmpty() ? CommitResult.RETRY : CommitResult.DONE);
         }
         SERVER.crash();
         SERVER.restart();
 
         eventually(Order.COMMIT, key, CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("a");
+        assertThat(fixture.notes()).containsExactly("a");
     }
 
     @Test
     void branchThatALockTimeoutHasRolledBackIsNotPrepared() {
-        BranchKey holder = bench.prepare("locked");
+        BranchKey holder = fixture.prepare("locked");
 
-        assertThatThrownBy(() -> bench.branch(newKey("1"), () -> {
-                    bench.write("before");
-                    assertThatThrownBy(() -> bench.write("locked")).hasMessageContaining("lock-timeout");
-                    bench.write("after");
+        assertThatThrownBy(() -> fixture.branch(newKey("1"), () -> {
+                    fixture.write("before");
+                    assertThatThrownBy(() -> fixture.write("locked")).hasMessageContaining("lock-timeout");
+                    fixture.write("after");
                 }))
                 .hasMessageContainingAll("rolled it back", "innodb_rollback_on_timeout");
 
-        assertThat(bench.inDoubt()).containsExactly(holder);
+        assertThat(fixture.inDoubt()).containsExactly(holder);
         eventually(Order.ABORT, holder, AbortResult.DONE);
     }
 
@@ -128,7 +128,7 @@ class XaCrashIT {
         ExecutorService closer = Executors.newSingleThreadExecutor();
         try {
             for (int race = 0; race < races; race++) {
-                Connection physical = bench.database.connect();
+                Connection physical = fixture.database.connect();
                 BranchKey key = prepareOn(physical, "n" + race);
                 boolean abruptly = race % 2 == 0;
                 Future<?> closed = closer.submit(() -> {
@@ -140,19 +140,19 @@ class XaCrashIT {
                 });
                 LockSupport.parkNanos(race % 20 * 20_000L);
 
-                assertThat(bench.send(Order.COMMIT, key)).as("race %d", race).isEqualTo(CommitResult.DONE);
+                assertThat(fixture.send(Order.COMMIT, key)).as("race %d", race).isEqualTo(CommitResult.DONE);
                 closed.get();
             }
         } finally {
             closer.shutdownNow();
         }
-        assertThat(bench.notes()).hasSize(races);
-        assertThat(bench.inDoubt()).isEmpty();
+        assertThat(fixture.notes()).hasSize(races);
+        assertThat(fixture.inDoubt()).isEmpty();
     }
 
     private BranchKey prepareOn(Connection physical, String text) {
-        DataSource single = new EnlistingDataSource(new SingleConnectionDataSource(physical, true), bench.enlistment);
-        return XaBench.call(newKey("1"), PrepareMode.ON_RETURN, () -> new TransactionTemplate(
+        DataSource single = new EnlistingDataSource(new SingleConnectionDataSource(physical, true), fixture.enlistment);
+        return XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> new TransactionTemplate(
                                 new DataSourceTransactionManager(single))
                         .executeWithoutResult(
                                 status -> new JdbcTemplate(single).update("insert into note (text) values (?)", text)))

@@ -29,28 +29,28 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class XaFailoverIT {
 
-    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String WARNING = "A failover of this database";
 
     private final ReplicatedServers servers = new ReplicatedServers();
     private final StubCoordinator coordinator = new StubCoordinator();
     private final Database database = servers.primary.createDatabase();
-    private final XaBench bench = new XaBench(servers.onEither(database));
+    private final XaFixture fixture = new XaFixture(servers.onEither(database));
 
     @AfterEach
     void close() {
-        bench.close();
+        fixture.close();
         coordinator.close();
         servers.close();
     }
 
     /** Returns the first final result, as a coordinator would get it. */
     private Object deliver(Order order, BranchKey key) {
-        return await().atMost(BOUND)
+        return await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
                 .until(
-                        () -> bench.send(order, key),
+                        () -> fixture.send(order, key),
                         result -> result != CommitResult.RETRY && result != AbortResult.RETRY);
     }
 
@@ -62,12 +62,12 @@ class XaFailoverIT {
     void semisynchronousReplicaFinishesEveryBranchOnceItIsPromoted(CapturedOutput output) {
         startService(database);
         assertThat(output).doesNotContain(WARNING);
-        BranchKey finished = bench.prepare("finished");
+        BranchKey finished = fixture.prepare("finished");
         assertThat(deliver(Order.COMMIT, finished)).isEqualTo(CommitResult.DONE);
         BranchKey fenced = newKey("1");
         assertThat(deliver(Order.ABORT, fenced)).isEqualTo(AbortResult.DONE);
-        BranchKey committed = bench.prepare("committed");
-        BranchKey aborted = bench.prepare("aborted");
+        BranchKey committed = fixture.prepare("committed");
+        BranchKey aborted = fixture.prepare("aborted");
 
         servers.primary.crash();
         assertReplicaIsLeftUnchanged(committed, aborted);
@@ -77,9 +77,9 @@ class XaFailoverIT {
         assertThat(deliver(Order.COMMIT, committed)).isEqualTo(CommitResult.DONE);
         assertThat(deliver(Order.ABORT, aborted)).isEqualTo(AbortResult.DONE);
         BranchKey later =
-                await().atMost(BOUND).ignoreExceptions().until(() -> bench.prepare("later"), Objects::nonNull);
+                await().atMost(LIMIT).ignoreExceptions().until(() -> fixture.prepare("later"), Objects::nonNull);
         assertThat(deliver(Order.COMMIT, later)).isEqualTo(CommitResult.DONE);
-        try (XaBench restarted = new XaBench(servers.onReplica(database))) {
+        try (XaFixture restarted = new XaFixture(servers.onReplica(database))) {
             assertThatThrownBy(() -> restarted.branch(fenced, () -> restarted.write("late")))
                     .hasMessageContaining("too late");
             assertThat(restarted.notes()).containsExactly("committed", "finished", "later");
@@ -90,7 +90,7 @@ class XaFailoverIT {
     /** The server lets a privileged user write despite {@code read_only}. */
     private void assertReplicaIsLeftUnchanged(BranchKey committed, BranchKey aborted) {
         servers.applyRelayLog();
-        try (XaBench root = new XaBench(
+        try (XaFixture root = new XaFixture(
                 new Database(database.name(), servers.onReplica(database).url(), "root", ""))) {
             assertThat(root.send(Order.COMMIT, committed)).isEqualTo(CommitResult.RETRY);
             assertThat(root.send(Order.ABORT, aborted)).isEqualTo(AbortResult.RETRY);
@@ -109,7 +109,7 @@ class XaFailoverIT {
         servers.set("timeout = 1");
         startService(database);
         servers.replica.execute("stop replica io_thread");
-        BranchKey lost = bench.prepare("lost");
+        BranchKey lost = fixture.prepare("lost");
 
         servers.primary.crash();
         servers.promote();
@@ -121,7 +121,7 @@ class XaFailoverIT {
 
         try (MySqlService reader = new MySqlService(coordinator, Map.of("orders", servers.onReplica(database)))) {
             assertThat(reader.databases().resource().commit(lost).result()).isEqualTo(CommitResult.RETRY);
-            assertThatThrownBy(() -> XaBench.call(
+            assertThatThrownBy(() -> XaFixture.call(
                             newKey("1"),
                             PrepareMode.ON_RETURN,
                             () -> reader.execute("orders", "insert into note (text) values ('a')")))

@@ -8,7 +8,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
@@ -42,32 +42,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 class XaPhaseTwoIT {
 
-    private static final Map<MySqlDriver, XaBench> BENCHES = new HashMap<>();
+    private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();
 
-    private final XaBench bench;
+    private final XaFixture fixture;
     private final BranchKey key = newKey("1");
 
     XaPhaseTwoIT(MySqlDriver driver) {
-        this.bench = BENCHES.computeIfAbsent(
-                driver, any -> new XaBench(driver.of(MySqlServer.shared().createDatabase())));
+        this.fixture = FIXTURES.computeIfAbsent(
+                driver, any -> new XaFixture(driver.of(MySqlServer.shared().createDatabase())));
     }
 
     @AfterEach
     void clear() {
-        bench.clear();
+        fixture.clear();
     }
 
     @AfterAll
     static void close() {
-        BENCHES.values().forEach(XaBench::close);
-        BENCHES.clear();
+        FIXTURES.values().forEach(XaFixture::close);
+        FIXTURES.clear();
     }
 
     @Test
     void preparedBranchIsInvisibleUntilAnotherInstanceCommitsIt() {
-        BranchKey prepared = bench.prepare("a");
+        BranchKey prepared = fixture.prepare("a");
 
-        try (XaBench other = new XaBench(bench.database)) {
+        try (XaFixture other = new XaFixture(fixture.database)) {
             assertThat(other.notes()).isEmpty();
             assertThat(other.resource.inDoubt()).singleElement().satisfies(found -> {
                 assertThat(found.branch()).isEqualTo(prepared);
@@ -78,72 +78,72 @@ class XaPhaseTwoIT {
             assertThat(other.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
         }
 
-        assertThat(bench.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("a");
+        assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("a");
     }
 
     @Test
     void branchThatWasRolledBackByHandIsAHazard() {
-        BranchKey prepared = bench.prepare("a");
+        BranchKey prepared = fixture.prepare("a");
         Gid gid =
-                new Gid(XaBench.OWNER, prepared, bench.resource.inDoubt().get(0).timeout());
-        bench.plain.execute("xa rollback " + Xid.of(gid, bench.database.name()).sql());
+                new Gid(XaFixture.OWNER, prepared, fixture.resource.inDoubt().get(0).timeout());
+        fixture.plain.execute("xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 
-        assertThat(bench.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.HAZARD);
+        assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.HAZARD);
     }
 
     @Test
     void lateBranchMeetsItsTombstoneAndPreparesNothing() {
-        assertThatThrownBy(() -> bench.branch(key, () -> {
-                    bench.write("late");
-                    assertThat(CompletableFuture.supplyAsync(() -> bench.send(Order.ABORT, key))
+        assertThatThrownBy(() -> fixture.branch(key, () -> {
+                    fixture.write("late");
+                    assertThat(CompletableFuture.supplyAsync(() -> fixture.send(Order.ABORT, key))
                                     .join())
                             .isEqualTo(AbortResult.DONE);
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("too late");
 
-        assertThat(bench.inDoubt()).isEmpty();
-        assertThat(bench.send(Order.COMMIT, bench.prepare("late"))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.inDoubt()).isEmpty();
+        assertThat(fixture.send(Order.COMMIT, fixture.prepare("late"))).isEqualTo(CommitResult.DONE);
     }
 
     @Test
     void duplicateOfAPreparedBranchIsRefusedAndLeavesItPrepared() {
-        bench.branch(key, () -> bench.write("first"));
+        fixture.branch(key, () -> fixture.write("first"));
 
-        assertThatThrownBy(() -> bench.branch(key, () -> bench.write("second")))
+        assertThatThrownBy(() -> fixture.branch(key, () -> fixture.write("second")))
                 .hasMessageContaining("another execution");
 
-        assertThat(bench.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("first");
+        assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("first");
     }
 
     @Test
     void branchIdsAreCaseSensitive() {
         BranchKey upper = key.withBranch(new BranchId("A1"));
         BranchKey lower = key.withBranch(new BranchId("a1"));
-        bench.branch(upper, () -> bench.write("kept"));
-        bench.branch(lower, () -> bench.write("dropped"));
+        fixture.branch(upper, () -> fixture.write("kept"));
+        fixture.branch(lower, () -> fixture.write("dropped"));
 
-        assertThat(bench.send(Order.ABORT, lower)).isEqualTo(AbortResult.DONE);
-        assertThat(bench.send(Order.COMMIT, upper)).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("kept");
+        assertThat(fixture.send(Order.ABORT, lower)).isEqualTo(AbortResult.DONE);
+        assertThat(fixture.send(Order.COMMIT, upper)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("kept");
     }
 
     @Test
     void branchesOfOtherParticipantsSchemasAndClustersAreNotTouched() {
         Gid.Owner stock = new Gid.Owner("concordat", new ParticipantName("stock"));
-        Gid.Owner elsewhere = new Gid.Owner("elsewhere", XaBench.OWNER.participant());
-        try (XaBench participant = new XaBench(bench.database, bench.database, stock, "i-1");
-                XaBench cluster = new XaBench(bench.database, bench.database, elsewhere, "i-1");
-                XaBench schema = new XaBench(MySqlServer.shared().createDatabase())) {
+        Gid.Owner elsewhere = new Gid.Owner("elsewhere", XaFixture.OWNER.participant());
+        try (XaFixture participant = new XaFixture(fixture.database, fixture.database, stock, "i-1");
+                XaFixture cluster = new XaFixture(fixture.database, fixture.database, elsewhere, "i-1");
+                XaFixture schema = new XaFixture(MySqlServer.shared().createDatabase())) {
             participant.branch(key, () -> participant.write("a"));
             schema.branch(key, () -> schema.write("b"));
             BranchKey foreign = cluster.prepare("c");
 
-            assertThat(bench.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
+            assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 
-            assertThat(bench.inDoubt())
+            assertThat(fixture.inDoubt())
                     .containsExactly(new BranchKey(foreign.transaction(), foreign.branch(), "elsewhere"));
             assertThat(participant.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
             assertThat(schema.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
@@ -153,41 +153,41 @@ class XaPhaseTwoIT {
 
     @Test
     void purgePagesThroughOldRowsAndPassesAPreparedOne() {
-        FenceStore fence = new MySqlDialect().fence(bench.phaseTwo);
+        FenceStore fence = new MySqlDialect().fence(fixture.phaseTwo);
         List<BranchKey> old = List.of(newKey("1"), newKey("2"), newKey("3"));
-        old.forEach(aborted -> bench.send(Order.ABORT, aborted));
-        bench.plain.update("update concordat_fence set created_at = utc_timestamp(6) - interval 8 day");
-        bench.send(Order.ABORT, key);
-        bench.prepare("a");
+        old.forEach(aborted -> fixture.send(Order.ABORT, aborted));
+        fixture.plain.update("update concordat_fence set created_at = utc_timestamp(6) - interval 8 day");
+        fixture.send(Order.ABORT, key);
+        fixture.prepare("a");
         Duration week = Duration.ofDays(7);
 
-        List<FenceStore.AgedRow> first = fence.aged(XaBench.OWNER, week, null, 2);
+        List<FenceStore.ExpiredRow> first = fence.findExpired(XaFixture.OWNER, week, null, 2);
 
         assertThat(first).hasSize(2).allSatisfy(row -> {
             assertThat(row.age()).isBetween(Duration.ofDays(8), Duration.ofDays(9));
             assertThat(row.now())
                     .isBetween(Instant.now().minusSeconds(600), Instant.now().plusSeconds(600));
         });
-        assertThat(fence.aged(XaBench.OWNER, week, first.get(1).position(), 2)).hasSize(1);
+        assertThat(fence.findExpired(XaFixture.OWNER, week, first.get(1).position(), 2)).hasSize(1);
         assertThat(fence.missingDeleteGrant()).isEmpty();
         assertThat(fence.delete(
-                        XaBench.OWNER,
+                        XaFixture.OWNER,
                         week,
                         Stream.concat(old.stream(), Stream.of(key)).toList()))
                 .isEqualTo(3);
-        assertThat(bench.plain.queryForList("select transaction_id from concordat_fence", String.class))
+        assertThat(fixture.plain.queryForList("select transaction_id from concordat_fence", String.class))
                 .containsExactly(key.transaction().value());
     }
 
     /** A local transaction has one COMMIT in place of these, and the driver's own statements are the same in both. */
     @Test
     void phaseOneTakesTwoRoundTripsOnMariaDbAndFourOnMySql() throws IOException, SQLException {
-        try (TripCounter trips = new TripCounter(MySqlServer.shared().port());
-                XaBench counted = new XaBench(bench.database, trips.before(bench.database), XaBench.OWNER, "i-1");
+        try (RoundTripCounter trips = new RoundTripCounter(MySqlServer.shared().port());
+                XaFixture counted = new XaFixture(fixture.database, trips.before(fixture.database), XaFixture.OWNER, "i-1");
                 Connection connection = counted.dataSource.getConnection()) {
             Consumer<String> transaction = text -> {
                 try {
-                    Bench.local(
+                    JdbcFixture.local(
                             connection,
                             open -> MySqlDatabase.update(open, "insert into note (text) values ('" + text + "')"));
                     connection.setAutoCommit(true);
@@ -196,13 +196,13 @@ class XaPhaseTwoIT {
                 }
             };
             int local = trips.during(() -> transaction.accept("local"));
-            XaBench.call(newKey("1"), PrepareMode.ON_RETURN, () -> transaction.accept("first"));
+            XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> transaction.accept("first"));
 
             int branch =
-                    trips.during(() -> XaBench.call(key, PrepareMode.ON_RETURN, () -> transaction.accept("second")));
+                    trips.during(() -> XaFixture.call(key, PrepareMode.ON_RETURN, () -> transaction.accept("second")));
 
             assertThat(branch - (local - 1)).isEqualTo(MySqlServer.shared().isMariaDb() ? 2 : 4);
-            assertThat(bench.inDoubt()).hasSize(2);
+            assertThat(fixture.inDoubt()).hasSize(2);
         }
     }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
@@ -29,7 +29,7 @@ class XaReconnectIT {
 
     private final MySqlServer server = MySqlServer.shared();
     private final Database database = MySqlDriver.MARIADB.of(server.createDatabase());
-    private final XaBench bench = new XaBench(database, replaying(database), XaBench.OWNER, "i-1");
+    private final XaFixture fixture = new XaFixture(database, replaying(database), XaFixture.OWNER, "i-1");
 
     private static Database replaying(Database plain) {
         String url = plain.url().replace("mariadb://", "mariadb:sequential://") + "&transactionReplay=true";
@@ -38,39 +38,39 @@ class XaReconnectIT {
 
     @BeforeEach
     void useOneConnection() {
-        bench.pool.setMaximumPoolSize(1);
+        fixture.pool.setMaximumPoolSize(1);
     }
 
     @AfterEach
     void close() {
-        bench.close();
+        fixture.close();
     }
 
     private void writeAndLoseTheSession() {
-        bench.write("before");
-        Long id = bench.jdbc.queryForObject("select connection_id()", Long.class);
+        fixture.write("before");
+        Long id = fixture.jdbc.queryForObject("select connection_id()", Long.class);
         server.execute("kill " + id);
-        await().atMost(Duration.ofMinutes(1)).until(() -> bench.plain
+        await().atMost(Duration.ofMinutes(1)).until(() -> fixture.plain
                 .queryForList("select id from information_schema.processlist where id = ?", id)
                 .isEmpty());
     }
 
     private void assertOnlyLaterWritesCommit() {
-        bench.write("auto-commit");
-        assertThat(bench.notes()).containsExactly("auto-commit");
-        assertThat(bench.inDoubt()).isEmpty();
-        assertThat(bench.send(Order.COMMIT, bench.prepare("before"))).isEqualTo(CommitResult.DONE);
+        fixture.write("auto-commit");
+        assertThat(fixture.notes()).containsExactly("auto-commit");
+        assertThat(fixture.inDoubt()).isEmpty();
+        assertThat(fixture.send(Order.COMMIT, fixture.prepare("before"))).isEqualTo(CommitResult.DONE);
     }
 
     @ParameterizedTest
     @EnumSource(PrepareMode.class)
     void replayAtAStatementRefusesTheBranch(PrepareMode mode) {
-        assertThatThrownBy(() -> XaBench.call(
+        assertThatThrownBy(() -> XaFixture.call(
                         newKey("1"),
                         mode,
-                        () -> bench.local.executeWithoutResult(status -> {
+                        () -> fixture.local.executeWithoutResult(status -> {
                             writeAndLoseTheSession();
-                            bench.write("after");
+                            fixture.write("after");
                         })))
                 .hasMessageContaining("another physical connection");
 
@@ -79,9 +79,9 @@ class XaReconnectIT {
 
     @Test
     void replayAtAFailingStatementLeavesNoTransaction() {
-        assertThatThrownBy(() -> bench.branch(newKey("1"), () -> {
+        assertThatThrownBy(() -> fixture.branch(newKey("1"), () -> {
                     writeAndLoseTheSession();
-                    bench.write("before");
+                    fixture.write("before");
                 }))
                 .isInstanceOf(DuplicateKeyException.class);
 
@@ -90,7 +90,7 @@ class XaReconnectIT {
 
     @Test
     void replayAtTheCommitRefusesTheBranch() {
-        assertThatThrownBy(() -> bench.branch(newKey("1"), this::writeAndLoseTheSession))
+        assertThatThrownBy(() -> fixture.branch(newKey("1"), this::writeAndLoseTheSession))
                 .hasMessageContaining("another physical connection");
 
         assertOnlyLaterWritesCommit();
@@ -98,7 +98,7 @@ class XaReconnectIT {
 
     @Test
     void replayAtTheRollbackLeavesNoTransaction() {
-        assertThatThrownBy(() -> bench.branch(newKey("1"), () -> {
+        assertThatThrownBy(() -> fixture.branch(newKey("1"), () -> {
                     writeAndLoseTheSession();
                     throw new IllegalStateException("failed");
                 }))
@@ -109,10 +109,10 @@ class XaReconnectIT {
 
     @Test
     void abortedConnectionDoesNotReconnect() {
-        XaBench.call(newKey("1"), PrepareMode.ON_RETURN, () -> assertThatCode(() -> {
-                    try (Connection connection = bench.dataSource.getConnection()) {
+        XaFixture.call(newKey("1"), PrepareMode.ON_RETURN, () -> assertThatCode(() -> {
+                    try (Connection connection = fixture.dataSource.getConnection()) {
                         connection.setAutoCommit(false);
-                        Bench.execute(connection, "insert into note (text) values ('before')");
+                        JdbcFixture.execute(connection, "insert into note (text) values ('before')");
                         connection.abort(Runnable::run);
                     }
                 })

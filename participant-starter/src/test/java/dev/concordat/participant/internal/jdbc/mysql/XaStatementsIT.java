@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
@@ -44,38 +44,38 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Timeout(120)
 class XaStatementsIT {
 
-    private static final Map<MySqlDriver, XaBench> BENCHES = new HashMap<>();
+    private static final Map<MySqlDriver, XaFixture> FIXTURES = new HashMap<>();
 
-    private final XaBench bench;
+    private final XaFixture fixture;
     private final BranchKey key = newKey("1");
 
     XaStatementsIT(MySqlDriver driver) {
-        this.bench = BENCHES.computeIfAbsent(
-                driver, any -> new XaBench(driver.of(MySqlServer.shared().createDatabase())));
+        this.fixture = FIXTURES.computeIfAbsent(
+                driver, any -> new XaFixture(driver.of(MySqlServer.shared().createDatabase())));
     }
 
     @AfterEach
     void clear() {
-        bench.clear();
+        fixture.clear();
     }
 
     @AfterAll
     static void close() {
-        BENCHES.values().forEach(XaBench::close);
-        BENCHES.clear();
+        FIXTURES.values().forEach(XaFixture::close);
+        FIXTURES.clear();
     }
 
     private void outsideLocalTransaction(Runnable work) {
-        XaBench.call(key, PrepareMode.ON_RETURN, work);
+        XaFixture.call(key, PrepareMode.ON_RETURN, work);
     }
 
     private void assertNothingHappenedAndThePoolWorks() {
-        assertThat(bench.inDoubt()).isEmpty();
-        assertThat(bench.notes()).isEmpty();
-        bench.write("auto-commit");
-        bench.local.executeWithoutResult(status -> bench.write("local"));
-        assertThat(bench.send(Order.COMMIT, bench.prepare("global"))).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).hasSize(3);
+        assertThat(fixture.inDoubt()).isEmpty();
+        assertThat(fixture.notes()).isEmpty();
+        fixture.write("auto-commit");
+        fixture.local.executeWithoutResult(status -> fixture.write("local"));
+        assertThat(fixture.send(Order.COMMIT, fixture.prepare("global"))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).hasSize(3);
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ class XaStatementsIT {
     void autoCommitWriteIsRejected(String sql) {
         createRoutines();
 
-        assertThatThrownBy(() -> outsideLocalTransaction(() -> bench.jdbc.execute(sql)))
+        assertThatThrownBy(() -> outsideLocalTransaction(() -> fixture.jdbc.execute(sql)))
                 .isInstanceOf(BranchRefusedException.class);
 
         assertNothingHappenedAndThePoolWorks();
@@ -114,9 +114,9 @@ class XaStatementsIT {
     void statementThatWouldEndTheBranchIsRejected(String sql) {
         createRoutines();
 
-        assertThatThrownBy(() -> bench.branch(key, () -> {
-                    bench.write("a");
-                    bench.jdbc.execute(sql);
+        assertThatThrownBy(() -> fixture.branch(key, () -> {
+                    fixture.write("a");
+                    fixture.jdbc.execute(sql);
                 }))
                 .isInstanceOf(BranchRefusedException.class);
 
@@ -124,9 +124,9 @@ class XaStatementsIT {
     }
 
     private void createRoutines() {
-        bench.plain.execute(
+        fixture.plain.execute(
                 "create procedure if not exists commits() begin insert into note (text) values ('p'); commit; end");
-        bench.plain.execute(
+        fixture.plain.execute(
                 "create function if not exists writes() returns int deterministic begin insert into note (text) values ('f'); return 1; end");
     }
 
@@ -134,18 +134,18 @@ class XaStatementsIT {
     void writeOfAFunctionIsPreparedAlsoIfTheConnectionIsJustClosed() {
         createRoutines();
 
-        List<BranchKey> prepared = XaBench.call(
+        List<BranchKey> prepared = XaFixture.call(
                 key,
                 PrepareMode.ON_RETURN,
-                () -> onConnection(connection -> Bench.execute(connection, "select writes()")));
+                () -> onConnection(connection -> JdbcFixture.execute(connection, "select writes()")));
 
-        assertThat(bench.notes()).isEmpty();
-        assertThat(bench.send(Order.COMMIT, prepared.get(0))).isEqualTo(CommitResult.DONE);
-        assertThat(bench.notes()).containsExactly("f");
+        assertThat(fixture.notes()).isEmpty();
+        assertThat(fixture.send(Order.COMMIT, prepared.get(0))).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.notes()).containsExactly("f");
     }
 
-    private void onConnection(Bench.Work work) {
-        try (Connection connection = bench.dataSource.getConnection()) {
+    private void onConnection(JdbcFixture.Work work) {
+        try (Connection connection = fixture.dataSource.getConnection()) {
             connection.setAutoCommit(false);
             work.on(connection);
         } catch (SQLException e) {
@@ -157,13 +157,13 @@ class XaStatementsIT {
     void declaredReaderIsNotPreparedAndCannotWrite() {
         createRoutines();
         TransactionTemplate reading =
-                new TransactionTemplate(Objects.requireNonNull(bench.local.getTransactionManager()));
+                new TransactionTemplate(Objects.requireNonNull(fixture.local.getTransactionManager()));
         reading.setReadOnly(true);
 
         outsideLocalTransaction(
-                () -> reading.executeWithoutResult(status -> bench.jdbc.queryForList("select * from note")));
+                () -> reading.executeWithoutResult(status -> fixture.jdbc.queryForList("select * from note")));
         assertThatThrownBy(() -> outsideLocalTransaction(
-                        () -> reading.executeWithoutResult(status -> bench.jdbc.queryForList("select writes()"))))
+                        () -> reading.executeWithoutResult(status -> fixture.jdbc.queryForList("select writes()"))))
                 .hasMessageContaining("READ ONLY");
 
         assertNothingHappenedAndThePoolWorks();
@@ -171,54 +171,54 @@ class XaStatementsIT {
 
     @Test
     void branchContinuesAfterAFailedStatementAsALocalTransactionWould() {
-        bench.branch(key, () -> {
-            bench.write("a");
-            assertThatThrownBy(() -> bench.write("a")).isInstanceOf(DuplicateKeyException.class);
-            bench.write("b");
+        fixture.branch(key, () -> {
+            fixture.write("a");
+            assertThatThrownBy(() -> fixture.write("a")).isInstanceOf(DuplicateKeyException.class);
+            fixture.write("b");
         });
 
-        bench.send(Order.COMMIT, key);
-        assertThat(bench.notes()).containsExactly("a", "b");
+        fixture.send(Order.COMMIT, key);
+        assertThat(fixture.notes()).containsExactly("a", "b");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"update note set n = 1 where text = 'theirs'", "call swallows()"})
     void victimOfASwallowedDeadlockIsNotPrepared(String sql) throws SQLException {
-        bench.plain.execute(
+        fixture.plain.execute(
                 "create procedure if not exists swallows() begin declare continue handler for 1213 begin end;"
                         + " update note set n = 1 where text = 'theirs'; end");
-        bench.plain.execute("insert into note (text) values ('ours'), ('theirs')");
-        try (Connection rival = bench.database.connect()) {
+        fixture.plain.execute("insert into note (text) values ('ours'), ('theirs')");
+        try (Connection rival = fixture.database.connect()) {
             rival.setAutoCommit(false);
             // The server chooses the transaction with fewer changes as the victim.
-            Bench.execute(
+            JdbcFixture.execute(
                     rival,
                     "insert into note (text) values ('x1'), ('x2'), ('x3'), ('x4'), ('x5'), ('x6'), ('x7'), ('x8')");
-            Bench.execute(rival, "update note set n = 2 where text = 'theirs'");
+            JdbcFixture.execute(rival, "update note set n = 2 where text = 'theirs'");
             List<CompletableFuture<Integer>> waiting = new ArrayList<>();
 
-            assertThatThrownBy(() -> bench.branch(key, () -> {
-                        bench.jdbc.execute("set session innodb_lock_wait_timeout = 60");
-                        bench.jdbc.update("update note set n = 1 where text = 'ours'");
+            assertThatThrownBy(() -> fixture.branch(key, () -> {
+                        fixture.jdbc.execute("set session innodb_lock_wait_timeout = 60");
+                        fixture.jdbc.update("update note set n = 1 where text = 'ours'");
                         waiting.add(CompletableFuture.supplyAsync(
                                 () -> new JdbcTemplate(new SingleConnectionDataSource(rival, true))
                                         .update("update note set n = 2 where text = 'ours'")));
-                        var unusedVictim = catchThrowable(() -> bench.jdbc.execute(sql));
-                        var unused = catchThrowable(() -> bench.write("after"));
+                        var unusedVictim = catchThrowable(() -> fixture.jdbc.execute(sql));
+                        var unused = catchThrowable(() -> fixture.write("after"));
                     }))
                     .hasStackTraceContaining("rolled");
 
             assertThat(waiting.get(0).join()).isOne();
         } finally {
-            bench.pool.getHikariPoolMXBean().softEvictConnections();
+            fixture.pool.getHikariPoolMXBean().softEvictConnections();
         }
-        assertThat(bench.inDoubt()).isEmpty();
-        assertThat(bench.notes()).containsExactly("ours", "theirs");
+        assertThat(fixture.inDoubt()).isEmpty();
+        assertThat(fixture.notes()).containsExactly("ours", "theirs");
     }
 
     @Test
     void writeToANonTransactionalTableIsRejected() {
-        try (XaBench own = new XaBench(MySqlServer.shared().createDatabase())) {
+        try (XaFixture own = new XaFixture(MySqlServer.shared().createDatabase())) {
             own.plain.execute("create table journal (text varchar(64)) engine = MyISAM");
             own.plain.execute("create procedure logs() insert into journal values ('p')");
 
@@ -237,13 +237,13 @@ class XaStatementsIT {
 
     @Test
     void lockWaitIsBoundedOnlyInBranchesAndNamesAPreparedSibling() {
-        bench.branch(key, () -> bench.write("a"));
+        fixture.branch(key, () -> fixture.write("a"));
 
-        assertThatThrownBy(() -> bench.branch(key.withBranch(new BranchId("2")), () -> bench.write("a")))
+        assertThatThrownBy(() -> fixture.branch(key.withBranch(new BranchId("2")), () -> fixture.write("a")))
                 .isInstanceOf(PessimisticLockingFailureException.class)
                 .hasMessageContainingAll("concordat.participant.lock-timeout", "Branch 1 of the same transaction");
 
-        assertThat(bench.jdbc.queryForObject(
+        assertThat(fixture.jdbc.queryForObject(
                         "select @@innodb_lock_wait_timeout = @@global.innodb_lock_wait_timeout"
                                 + " and @@lock_wait_timeout = @@global.lock_wait_timeout",
                         Boolean.class))
@@ -252,40 +252,40 @@ class XaStatementsIT {
 
     @Test
     void branchBeginsBeforeASavepointOrACatalogQueryAndAfterSetTransaction() {
-        XaBench.call(
+        XaFixture.call(
                         key,
                         PrepareMode.ON_RETURN,
                         () -> onConnection(connection -> {
-                            Bench.execute(connection, "set transaction isolation level read committed");
+                            JdbcFixture.execute(connection, "set transaction isolation level read committed");
                             connection
                                     .getMetaData()
                                     .getColumns(null, null, "note", null)
                                     .close();
-                            Bench.execute(connection, "insert into note (text) values ('a')");
+                            JdbcFixture.execute(connection, "insert into note (text) values ('a')");
                             connection.commit();
                             Savepoint first = connection.setSavepoint();
-                            Bench.execute(connection, "insert into note (text) values ('undone')");
+                            JdbcFixture.execute(connection, "insert into note (text) values ('undone')");
                             connection.rollback(first);
-                            Bench.execute(connection, "insert into note (text) values ('b')");
+                            JdbcFixture.execute(connection, "insert into note (text) values ('b')");
                             connection.commit();
                         }))
-                .forEach(prepared -> bench.send(Order.COMMIT, prepared));
+                .forEach(prepared -> fixture.send(Order.COMMIT, prepared));
 
-        assertThat(bench.notes()).containsExactly("a", "b");
+        assertThat(fixture.notes()).containsExactly("a", "b");
     }
 
     @Test
     void batchAndStreamedResultWorkInABranch() {
-        bench.branch(key, () -> {
-            bench.jdbc.batchUpdate(
+        fixture.branch(key, () -> {
+            fixture.jdbc.batchUpdate(
                     "insert into note (text) values (?)", List.of(new Object[] {"a"}, new Object[] {"b"}));
-            JdbcTemplate streaming = new JdbcTemplate(bench.dataSource);
-            streaming.setFetchSize(bench.database.url().startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
+            JdbcTemplate streaming = new JdbcTemplate(fixture.dataSource);
+            streaming.setFetchSize(fixture.database.url().startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
             assertThat(streaming.queryForList("select text from note", String.class))
                     .hasSize(2);
         });
 
-        assertThat(bench.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
     }
 
     @Test
@@ -294,8 +294,8 @@ class XaStatementsIT {
         MySqlServer.shared()
                 .execute(
                         "create table " + tenant.name() + ".note (text varchar(64))",
-                        "grant all on " + tenant.name() + ".* to " + bench.database.user());
-        try (XaBench own = new XaBench(bench.database)) {
+                        "grant all on " + tenant.name() + ".* to " + fixture.database.user());
+        try (XaFixture own = new XaFixture(fixture.database)) {
             own.pool.setCatalog(tenant.name());
             own.inDoubt();
 

@@ -40,7 +40,7 @@ class XaTemporaryTablesIT {
             "drop temporary table scratch");
 
     private final Database database = MySqlServer.shared().createDatabase();
-    private final XaBench bench = new XaBench(database);
+    private final XaFixture fixture = new XaFixture(database);
 
     @Entity(name = "Vehicle")
     @Inheritance(strategy = InheritanceType.JOINED)
@@ -63,12 +63,12 @@ class XaTemporaryTablesIT {
 
     @AfterEach
     void close() {
-        bench.clear();
-        bench.close();
+        fixture.clear();
+        fixture.close();
     }
 
     private void createJournal() {
-        bench.plain.batchUpdate(
+        fixture.plain.batchUpdate(
                 "create table journal (i int) engine = MyISAM",
                 "create table logged (i int)",
                 "create trigger logging after insert on logged for each row insert into journal values (1)",
@@ -76,7 +76,7 @@ class XaTemporaryTablesIT {
                 "create procedure logs() insert into journal values (1)");
     }
 
-    private static void assertAtomic(XaBench service, List<String> statements) {
+    private static void assertAtomic(XaFixture service, List<String> statements) {
         for (Order order : List.of(Order.ABORT, Order.COMMIT)) {
             BranchKey key = newKey("1");
             service.branch(key, () -> statements.forEach(service.jdbc::execute));
@@ -86,7 +86,7 @@ class XaTemporaryTablesIT {
         assertThat(service.notes()).containsExactly("a");
     }
 
-    private static void assertRefused(XaBench service, String sql) {
+    private static void assertRefused(XaFixture service, String sql) {
         assertThatThrownBy(() -> service.branch(newKey("1"), () -> {
                     COPY.forEach(service.jdbc::execute);
                     service.jdbc.execute(sql);
@@ -99,16 +99,16 @@ class XaTemporaryTablesIT {
     @EnumSource(MySqlDriver.class)
     void branchIsAtomicDespiteAnUnrelatedNonTransactionalTable(MySqlDriver driver) {
         createJournal();
-        try (XaBench service = new XaBench(driver.of(database))) {
+        try (XaFixture service = new XaFixture(driver.of(database))) {
             assertAtomic(service, COPY);
         }
     }
 
     @Test
     void procedureMayUseATemporaryTable() {
-        bench.plain.execute("create procedure copies() begin " + String.join("; ", COPY) + "; end");
+        fixture.plain.execute("create procedure copies() begin " + String.join("; ", COPY) + "; end");
 
-        assertAtomic(bench, List.of("call copies()"));
+        assertAtomic(fixture, List.of("call copies()"));
     }
 
     @ParameterizedTest
@@ -123,7 +123,7 @@ class XaTemporaryTablesIT {
     void temporaryTableDoesNotHideANonTransactionalWrite(String sql) {
         createJournal();
 
-        assertRefused(bench, sql);
+        assertRefused(fixture, sql);
     }
 
     @Test
@@ -135,7 +135,7 @@ class XaTemporaryTablesIT {
                         "create table journal (i int) engine = MyISAM",
                         "create trigger logging after insert on note for each row insert into journal values (1)",
                         "revoke trigger on " + schema + ".* from " + database.user());
-        try (XaBench service = new XaBench(database)) {
+        try (XaFixture service = new XaFixture(database)) {
             assertRefused(service, "select 1");
         }
     }
@@ -143,7 +143,7 @@ class XaTemporaryTablesIT {
     @Test
     void hibernateUpdatesAJoinedHierarchyInBulk() {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
-        jpa.setDataSource(bench.dataSource);
+        jpa.setDataSource(fixture.dataSource);
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         jpa.setManagedTypes(PersistenceManagedTypes.of(Vehicle.class.getName(), Truck.class.getName()));
         jpa.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only"));
@@ -152,17 +152,17 @@ class XaTemporaryTablesIT {
             factory.runInTransaction(entities -> entities.persist(new Truck()));
             for (Order order : List.of(Order.COMMIT, Order.ABORT, Order.COMMIT)) {
                 BranchKey key = newKey("1");
-                XaBench.call(
+                XaFixture.call(
                         key,
                         PrepareMode.ON_RETURN,
                         () -> factory.runInTransaction(entities -> entities.createQuery(
                                         "update Truck set price = price + 10, axles = axles + 1")
                                 .executeUpdate()));
-                bench.send(order, key);
+                fixture.send(order, key);
             }
         }
 
-        assertThat(bench.plain.queryForMap("select price, axles from Vehicle join Truck using (id)"))
+        assertThat(fixture.plain.queryForMap("select price, axles from Vehicle join Truck using (id)"))
                 .containsEntry("price", 20)
                 .containsEntry("axles", 2);
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.verification.support.Database;
@@ -39,12 +39,12 @@ class CatalogQueriesIT {
     private static final Pattern CATALOG_QUERY =
             Pattern.compile("(?s)(?!.*[\\x01;])(select|with) .*(\\bpg_|to_regclass).*[^' (]");
 
-    private final Database database = Bench.impatient(PostgresServer.shared().createDatabase());
-    private final Bench bench = new Bench(database).withTables();
+    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
 
     @BeforeAll
     void createSchema() {
-        bench.execute("""
+        fixture.execute("""
                 insert into note values ('row');
                 create table report (n int);
                 create materialized view totals as select count(*) from report;
@@ -87,22 +87,22 @@ class CatalogQueriesIT {
         try (Connection maintenance = database.connect()) {
             lockTheViews(maintenance);
 
-            Notifiers notifiers = new Notifiers(bench.plain(), System::nanoTime);
+            NotifySources notifySources = new NotifySources(fixture.plain(), System::nanoTime);
 
             assertThat(Set.of("totals", "plain", "\"Calling\"", "layered", "dynamic", "counts()", "announces()"))
-                    .filteredOn(name -> notifiers.areMentionedIn("select * from " + name))
+                    .filteredOn(name -> notifySources.areMentionedIn("select * from " + name))
                     .containsExactlyInAnyOrder("\"Calling\"", "layered", "dynamic", "announces()");
         }
     }
 
     @Test
     void lockTimeoutAppliesWhileAViewIsLocked() throws SQLException {
-        Bench fresh = new Bench(database).withLockTimeout(Duration.ofMillis(300));
+        JdbcFixture fresh = new JdbcFixture(database).withLockTimeout(Duration.ofMillis(300));
         try (Connection other = database.connect()) {
             lockTheViews(other);
-            Bench.execute(other, "update note set text = 'held'");
+            JdbcFixture.execute(other, "update note set text = 'held'");
 
-            assertThatThrownBy(() -> fresh.inBranch(branch -> Bench.execute(branch, "update note set text = 'mine'")))
+            assertThatThrownBy(() -> fresh.inBranch(branch -> JdbcFixture.execute(branch, "update note set text = 'mine'")))
                     .hasMessageContaining("lock-timeout")
                     .hasMessageContaining("note");
         }
@@ -110,7 +110,7 @@ class CatalogQueriesIT {
 
     private static void lockTheViews(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
-        Bench.execute(connection, "refresh materialized view totals; truncate report");
+        JdbcFixture.execute(connection, "refresh materialized view totals; truncate report");
     }
 
     /** The string constants of the starter's classes, so that a new query is covered without being listed here. */
@@ -128,7 +128,7 @@ class CatalogQueriesIT {
             }
         }
         // This one is assembled at run time.
-        ScriptedDatabase recorder = new ScriptedDatabase("app").leadsTo(1, "app", false);
+        ScriptedDatabase recorder = new ScriptedDatabase("app").withIdentity(1, "app", false);
         try (Connection connection = recorder.getConnection()) {
             new ConnectionMetadataCache().of(connection);
         }

@@ -33,7 +33,7 @@ class FenceSchemaIT {
     void missingTableIsCreatedOnce() throws Exception {
         FenceSchema schema = new FenceSchema(owner);
 
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
+        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.PRESENT);
         assertThat(indexes()).contains("concordat_fence_pkey", "concordat_fence_created_at");
     }
@@ -48,13 +48,13 @@ class FenceSchemaIT {
 
     @Test
     void severalInstancesCreateTheTableConcurrently() throws Exception {
-        makeAtOnce(() -> new FenceSchema(owner).ensure());
+        createConcurrently(() -> new FenceSchema(owner).ensure());
     }
 
     @Test
     void toleratesAConcurrentScriptThatIgnoresTheLock() throws Exception {
         int[] turn = {0};
-        makeAtOnce(() -> {
+        createConcurrently(() -> {
             boolean foreign;
             synchronized (turn) {
                 foreign = turn[0]++ % 2 == 0;
@@ -73,7 +73,7 @@ class FenceSchemaIT {
         });
     }
 
-    private void makeAtOnce(java.util.concurrent.Callable<?> making) throws Exception {
+    private void createConcurrently(java.util.concurrent.Callable<?> creation) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(INSTANCES);
         try {
             for (int round = 0; round < 5; round++) {
@@ -83,7 +83,7 @@ class FenceSchemaIT {
                 for (int instance = 0; instance < INSTANCES; instance++) {
                     all.add(threads.submit(() -> {
                         go.await();
-                        return making.call();
+                        return creation.call();
                     }));
                 }
                 go.countDown();

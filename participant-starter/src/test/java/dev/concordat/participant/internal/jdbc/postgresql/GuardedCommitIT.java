@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GuardedCommitIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
-    private final Bench bench = new Bench(database).withTables();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
 
     private static boolean end(Connection connection) throws SQLException {
         return GuardedCommit.commit(connection, new PostgresDriver(connection, new PostgresRules()));
@@ -28,7 +28,7 @@ class GuardedCommitIT {
     void readOnlyTransactionIsCommitted() throws SQLException {
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
-            Bench.execute(connection, "select text from note");
+            JdbcFixture.execute(connection, "select text from note");
 
             assertThat(end(connection)).isTrue();
             assertThat(new PostgresDriver(connection, new PostgresRules()).state())
@@ -48,23 +48,23 @@ class GuardedCommitIT {
                 database.password());
         try (Connection connection = saving.connect()) {
             connection.setAutoCommit(false);
-            Bench.execute(connection, "insert into note values ('" + autosave + "')");
+            JdbcFixture.execute(connection, "insert into note values ('" + autosave + "')");
 
             assertThat(end(connection)).isFalse();
-            assertThat(bench.notes()).as("others see nothing yet").isEmpty();
+            assertThat(fixture.notes()).as("others see nothing yet").isEmpty();
 
             connection.commit();
-            assertThat(bench.notes()).containsExactly(autosave);
+            assertThat(fixture.notes()).containsExactly(autosave);
         }
     }
 
     /** Row locks count as writes, because they must last until the outcome. */
     @Test
     void transactionWithRowLocksIsNotReadOnly() throws SQLException {
-        bench.execute("insert into note values ('locked')");
+        fixture.execute("insert into note values ('locked')");
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
-            Bench.execute(connection, "select text from note for key share");
+            JdbcFixture.execute(connection, "select text from note for key share");
 
             assertThat(end(connection)).isFalse();
         }
@@ -75,7 +75,7 @@ class GuardedCommitIT {
     void aFailedTransactionIsNotTakenForCommitted() throws SQLException {
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
-            assertThatThrownBy(() -> Bench.execute(connection, "select no_such_column"));
+            assertThatThrownBy(() -> JdbcFixture.execute(connection, "select no_such_column"));
 
             SQLException thrown = catchThrowableOfType(SQLException.class, () -> end(connection));
 

@@ -8,7 +8,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
@@ -42,7 +42,7 @@ class GuardedPrepareIT {
     private static final FenceTable FENCE = FenceLocation.inSchema("public");
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(200);
 
-    private final Database database = Bench.impatient(PostgresServer.shared().createDatabase());
+    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
     private final DriverManagerDataSource dataSource =
             new DriverManagerDataSource(database.url(), database.user(), database.password());
     private final JdbcTemplate jdbc = new JdbcTemplate(dataSource);
@@ -70,7 +70,7 @@ class GuardedPrepareIT {
 
     private static void prepare(Connection connection, Gid gid) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(GuardedPrepare.sql(gid, GuardedPrepare.bound(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
+            statement.execute(GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
         }
     }
 
@@ -120,7 +120,7 @@ class GuardedPrepareIT {
                             .isEqualTo("23505"));
             connection.rollback();
         }
-        assertThat(Bench.isPrepared(resource, gid)).isFalse();
+        assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
     }
 
     @Test
@@ -148,18 +148,18 @@ class GuardedPrepareIT {
             statement.execute("prepare transaction '" + gid.format() + "'");
         }
         assertThat(resource.carryOut(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
-        assertThat(Bench.isPrepared(resource, gid)).isFalse();
+        assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
     }
 
     @Test
     void prepareWithALostResponseIsFoundByItsGid() throws Exception {
         Gid gid = gid("1");
-        assertThat(Bench.isPrepared(resource, gid)).isFalse();
+        assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
         try (Connection connection = database.connect()) {
             work(connection);
             prepare(connection, gid);
         }
-        assertThat(Bench.isPrepared(resource, gid)).isTrue();
+        assertThat(JdbcFixture.isPrepared(resource, gid)).isTrue();
         assertThat(resource.inDoubt()).singleElement().satisfies(waiting -> {
             assertThat(waiting.branch()).isEqualTo(gid.key());
             assertThat(waiting.timeout()).isEqualTo(Duration.ofSeconds(30));
@@ -180,8 +180,8 @@ class GuardedPrepareIT {
                 }
                 Callable<Object> commit =
                         () -> resource.carryOut(Order.COMMIT, gid.key()).result();
-                for (Future<Object> answer : replicas.invokeAll(List.of(commit, commit, commit, commit))) {
-                    assertThat(answer.get()).isIn(CommitResult.DONE, CommitResult.RETRY);
+                for (Future<Object> response : replicas.invokeAll(List.of(commit, commit, commit, commit))) {
+                    assertThat(response.get()).isIn(CommitResult.DONE, CommitResult.RETRY);
                 }
                 assertThat(resource.carryOut(Order.COMMIT, gid.key()).result()).isEqualTo(CommitResult.DONE);
             }
@@ -217,7 +217,7 @@ class GuardedPrepareIT {
                     assertThat(resource.carryOut(Order.ABORT, gid.key()).result())
                             .isEqualTo(AbortResult.DONE);
                 }
-                assertThat(Bench.isPrepared(resource, gid)).isFalse();
+                assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
             }
         } finally {
             pool.shutdownNow();

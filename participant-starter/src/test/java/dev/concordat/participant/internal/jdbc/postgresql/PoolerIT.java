@@ -102,14 +102,14 @@ class PoolerIT {
 
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
-            ConnectionMetadata introduction = new ConnectionMetadataCache().of(connection);
-            assertThat(introduction.pooled()).isTrue();
+            ConnectionMetadata metadata = new ConnectionMetadataCache().of(connection);
+            assertThat(metadata.pooled()).isTrue();
             try (ResultSet row = statement.executeQuery("select pg_backend_pid()")) {
                 assertThat(row.next()).isTrue();
-                assertThat(introduction.backend()).isEqualTo(row.getInt(1));
+                assertThat(metadata.backend()).isEqualTo(row.getInt(1));
             }
         }
-        assertThat(SharedSessions.areGivenBy(new DriverManagerDataSource(url(), database.user(), database.password())))
+        assertThat(SharedSessions.detect(new DriverManagerDataSource(url(), database.user(), database.password())))
                 .isEqualTo(shared);
     }
 

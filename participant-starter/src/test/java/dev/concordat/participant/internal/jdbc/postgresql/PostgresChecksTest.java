@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.ParticipantName;
@@ -43,13 +43,13 @@ class PostgresChecksTest {
 
     @Test
     void findingsAreRemembered() {
-        DatabaseChecker doctor = new DatabaseChecker(
-                new ScriptedDatabase("app").hasSlots(5), new Gid.Owner("concordat", new ParticipantName("bank")));
-        assertThat(doctor.last()).isNull();
+        DatabaseChecker checker = new DatabaseChecker(
+                new ScriptedDatabase("app").withSlots(5), new Gid.Owner("concordat", new ParticipantName("bank")));
+        assertThat(checker.lastStatus()).isNull();
 
-        Vitals found = doctor.examine();
+        DatabaseStatus found = checker.check();
 
         assertThat(found.slots()).isEqualTo(5);
-        assertThat(doctor.last()).isEqualTo(found);
+        assertThat(checker.lastStatus()).isEqualTo(found);
     }
 }

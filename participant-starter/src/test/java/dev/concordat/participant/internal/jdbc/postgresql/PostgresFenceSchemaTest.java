@@ -15,27 +15,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PostgresFenceSchemaTest {
 
     private static final String PRESENT = "to_regclass";
-    private static final String MAKE = "create table";
+    private static final String CREATE = "create table";
 
     private final ScriptedDatabase database = new ScriptedDatabase("app")
-            .says(PRESENT, "f")
-            .says("current_user", "app")
-            .says("current_schema", "orders");
+            .returnValue(PRESENT, "f")
+            .returnValue("current_user", "app")
+            .returnValue("current_schema", "orders");
     private final FenceSchema schema = new FenceSchema(database);
 
     @Test
     void missingTableIsCreatedInOneTransactionUnderALock() throws SQLException {
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
+        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
 
         assertThat(database.sent()).hasSize(5);
         assertThat(database.sent().get(1)).contains("lock_timeout", "pg_advisory_xact_lock");
-        assertThat(database.sent().get(3)).contains(MAKE);
+        assertThat(database.sent().get(3)).contains(CREATE);
         assertThat(database.sent().get(4)).isEqualTo("commit");
     }
 
     @Test
     void existingTableIsUnchanged() throws SQLException {
-        database.says(PRESENT, "t");
+        database.returnValue(PRESENT, "t");
 
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.PRESENT);
 
@@ -44,16 +44,16 @@ class PostgresFenceSchemaTest {
 
     @Test
     void checksAgainAfterLosingARace() throws SQLException {
-        database.fails(MAKE, "42P07").once();
+        database.failOn(CREATE, "42P07").once();
 
-        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
+        assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.CREATED);
 
         assertThat(database.sent()).contains("rollback");
     }
 
     @Test
     void givesUpAfterRepeatedlyLosingTheRace() {
-        database.fails(MAKE, "55P03");
+        database.failOn(CREATE, "55P03");
 
         assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
                 .isEqualTo("55P03");
@@ -62,7 +62,7 @@ class PostgresFenceSchemaTest {
 
     @Test
     void otherFailuresAreNotRetried() {
-        database.fails(MAKE, "53100");
+        database.failOn(CREATE, "53100");
 
         assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
                 .isEqualTo("53100");
@@ -72,19 +72,19 @@ class PostgresFenceSchemaTest {
     @ParameterizedTest
     @ValueSource(strings = {"42501", "3F000", "25006"})
     void missingPrivilegeIsReportedWithTheSqlToRun(String state) {
-        database.fails(MAKE, state);
+        database.failOn(CREATE, state);
 
         MissingFenceException missing = catchThrowableOfType(MissingFenceException.class, schema::ensure);
 
         assertThat(missing.remedySql())
                 .startsWith("set search_path = \"orders\";\n")
-                .contains(MAKE)
+                .contains(CREATE)
                 .endsWith("to \"app\";\n");
     }
 
     @Test
     void withoutASchemaTheRemedyNamesNone() {
-        database.says("current_schema", null).fails(MAKE, "3F000");
+        database.returnValue("current_schema", null).failOn(CREATE, "3F000");
 
         assertThat(catchThrowableOfType(MissingFenceException.class, schema::ensure)
                         .remedySql())

@@ -32,35 +32,35 @@ class PostgresReadOnlySessionTest {
 
     @Test
     void switchingOnAndOffCostsOneRoundTripEach() throws SQLException {
-        session.on();
-        session.on();
-        assertThat(session.isOn()).isTrue();
-        session.off();
-        session.off();
+        session.enable();
+        session.enable();
+        assertThat(session.isEnabled()).isTrue();
+        session.disable();
+        session.disable();
 
         assertThat(server.sent()).containsExactly(ON, OFF);
-        assertThat(session.isOn()).isFalse();
+        assertThat(session.isEnabled()).isFalse();
     }
 
     @Test
     void applicationsOwnSettingIsKept() throws SQLException {
         execute(ON);
 
-        session.on();
-        session.off();
+        session.enable();
+        session.disable();
 
         assertThat(server.sent()).containsExactly(ON);
     }
 
     @Test
     void detectsThatTheModeWasSwitchedOff() throws SQLException {
-        assertThat(session.wasSwitchedOff()).isFalse();
-        session.on();
-        assertThat(session.wasSwitchedOff()).isFalse();
+        assertThat(session.wasDisabledExternally()).isFalse();
+        session.enable();
+        assertThat(session.wasDisabledExternally()).isFalse();
 
         execute(OFF);
 
-        assertThat(session.wasSwitchedOff()).isTrue();
+        assertThat(session.wasDisabledExternally()).isTrue();
     }
 
     @Test
@@ -71,17 +71,17 @@ class PostgresReadOnlySessionTest {
         PostgresReadOnlySession unseen =
                 new PostgresReadOnlySession(other, new PostgresDriver(other, new PostgresRules()));
 
-        unseen.on();
-        unseen.on();
+        unseen.enable();
+        unseen.enable();
 
         verify(statement).execute(ON);
     }
 
     @Test
     void singleLocalTransactionCanBeSetReadOnly() throws SQLException {
-        session.onForThisTransaction();
+        session.enableForTransaction();
 
         assertThat(server.sent()).containsExactly("set transaction read only");
-        assertThat(session.isOn()).isFalse();
+        assertThat(session.isEnabled()).isFalse();
     }
 }

@@ -36,7 +36,7 @@ class PostgresRefusalsTest {
     void unpreparableWorkIsExplainedWithARemedy(String state, String message, String remedy) {
         SQLException failed = new SQLException(message, state);
 
-        assertThat(PostgresRefusals.explained(KEY, failed))
+        assertThat(PostgresRefusals.translate(KEY, failed))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining(remedy)
                 .hasCause(failed);
@@ -47,14 +47,14 @@ class PostgresRefusalsTest {
     void applicationErrorsAreUnchanged(String state, String message) {
         SQLException failed = new SQLException(message, state);
 
-        assertThat((Throwable) PostgresRefusals.explained(KEY, failed)).isSameAs(failed);
+        assertThat((Throwable) PostgresRefusals.translate(KEY, failed)).isSameAs(failed);
     }
 
     @Test
     void rejectedOutsideWriteIncludesTheServersMessage() {
         SQLException failed = new SQLException("cannot execute INSERT", "25006");
 
-        assertThat(Refusals.writesOutside(KEY.transaction(), failed)).hasMessageEndingWith(": cannot execute INSERT");
-        assertThat(Refusals.writesOutside(KEY.transaction(), null)).hasMessageEndingWith("read-only");
+        assertThat(Refusals.autoCommitWrite(KEY.transaction(), failed)).hasMessageEndingWith(": cannot execute INSERT");
+        assertThat(Refusals.autoCommitWrite(KEY.transaction(), null)).hasMessageEndingWith("read-only");
     }
 }

@@ -26,7 +26,7 @@ class PostgresTraitsTest {
                 "select 1; commit|COMMIT",
             })
     void transactionCommandIsFoundAtAnyPosition(String sql, String command) {
-        assertThat(PostgresTraits.read(sql).endsTransaction()).isEqualTo(command);
+        assertThat(PostgresTraits.parse(sql).transactionCommand()).isEqualTo(command);
     }
 
     @ParameterizedTest
@@ -42,15 +42,15 @@ class PostgresTraitsTest {
                 "-- commit\nselect 1",
             })
     void sameWordsInOtherContextsAreNotCommands(String sql) {
-        assertThat(PostgresTraits.read(sql).endsTransaction()).isNull();
+        assertThat(PostgresTraits.parse(sql).transactionCommand()).isNull();
     }
 
     @Test
     void notifyIsFoundAsAWordOnly() {
-        assertThat(PostgresTraits.read("NOTIFY x").mentionsNotify()).isTrue();
-        assertThat(PostgresTraits.read("select pg_notify('x', '')").mentionsNotify())
+        assertThat(PostgresTraits.parse("NOTIFY x").mentionsNotify()).isTrue();
+        assertThat(PostgresTraits.parse("select pg_notify('x', '')").mentionsNotify())
                 .isTrue();
-        assertThat(PostgresTraits.read("select notify_by_mail from settings").mentionsNotify())
+        assertThat(PostgresTraits.parse("select notify_by_mail from settings").mentionsNotify())
                 .isFalse();
     }
 }

@@ -12,99 +12,99 @@ import org.junit.jupiter.api.Test;
  */
 class PrepareRoleTest {
 
-    private static final String STANDING = "select session_user";
+    private static final String ROLES_QUERY = "select session_user";
     private static final String MEMBER = "'MEMBER'";
 
     private final ScriptedDatabase phaseTwo = new ScriptedDatabase("app");
     private final PrepareRole owners = new PrepareRole(phaseTwo, () -> 0);
 
     PrepareRoleTest() {
-        is("app", "app", false);
+        givenRoles("app", "app", false);
     }
 
-    private void is(String session, String current, boolean superuser) {
-        phaseTwo.answers(STANDING, "session,current,superuser", new Object[] {session, current, superuser});
+    private void givenRoles(String session, String current, boolean superuser) {
+        phaseTwo.returnRows(ROLES_QUERY, "session,current,superuser", new Object[] {session, current, superuser});
     }
 
     @Test
     void resetsAnyRoleThatTheApplicationSet() throws SQLException {
-        assertThat(owners.roleFor("app").sql(null))
+        assertThat(owners.resetFor("app").sql(null))
                 .isEqualTo("set local session authorization default; set local role none; ");
     }
 
     @Test
     void restoresTheRoleThatThePoolSets() throws SQLException {
-        is("the \"app\"", "owner", false);
+        givenRoles("the \"app\"", "owner", false);
 
-        assertThat(owners.roleFor("app").sql(null))
+        assertThat(owners.resetFor("app").sql(null))
                 .isEqualTo("set local session authorization \"the \"\"app\"\"\"; set local role \"owner\"; ");
     }
 
     @Test
     void loginIsQueriedOnceUntilRolesMayHaveChanged() throws SQLException {
-        owners.roleFor("app");
-        owners.roleFor("app");
+        owners.resetFor("app");
+        owners.resetFor("app");
         assertThat(phaseTwo.sent()).hasSize(1);
 
-        owners.forget();
-        owners.roleFor("app");
+        owners.clearCache();
+        owners.resetFor("app");
 
         assertThat(phaseTwo.sent()).hasSize(2);
     }
 
     @Test
     void anotherLoginMayPrepareIfPhaseTwoIsOneOfItsMembers() throws SQLException {
-        phaseTwo.says(MEMBER, true);
-        assertThat(owners.roleFor("other").sql(null)).contains("set local role none");
+        phaseTwo.returnValue(MEMBER, true);
+        assertThat(owners.resetFor("other").sql(null)).contains("set local role none");
 
-        phaseTwo.says(MEMBER, false);
+        phaseTwo.returnValue(MEMBER, false);
 
-        assertThatThrownBy(() -> owners.roleFor("third"))
+        assertThatThrownBy(() -> owners.resetFor("third"))
                 .isInstanceOf(PrepareRole.UnfinishableException.class)
                 .hasMessageContaining("GRANT third TO app");
     }
 
     @Test
     void superuserOrExplicitRoleNeedsNoMembership() throws SQLException {
-        phaseTwo.says(MEMBER, false);
-        is("app", "app", true);
-        assertThat(owners.roleFor("other").sql(null)).isNotEmpty();
+        phaseTwo.returnValue(MEMBER, false);
+        givenRoles("app", "app", true);
+        assertThat(owners.resetFor("other").sql(null)).isNotEmpty();
 
-        owners.forget();
-        is("app", "owner", false);
+        owners.clearCache();
+        givenRoles("app", "owner", false);
 
-        assertThat(owners.roleFor("other").sql(null)).contains("\"owner\"");
-        assertThat(owners.roleFor(null).sql(null)).isNotEmpty();
+        assertThat(owners.resetFor("other").sql(null)).contains("\"owner\"");
+        assertThat(owners.resetFor(null).sql(null)).isNotEmpty();
     }
 
     @Test
     void unchangedSessionAuthorizationIsNotRestored() {
-        PrepareRole.PutBack putBack = new PrepareRole.PutBack("app", "session; ", "role; ");
+        PrepareRole.RoleReset roleReset = new PrepareRole.RoleReset("app", "session; ", "role; ");
 
-        assertThat(putBack.sql("app")).isEqualTo("role; ");
-        assertThat(putBack.sql("tenant")).isEqualTo("session; role; ");
-        assertThat(putBack.sql(null)).as("nothing is reported").isEqualTo("session; role; ");
-        assertThat(new PrepareRole.PutBack(null, "session; ", "role; ").sql("app"))
+        assertThat(roleReset.sql("app")).isEqualTo("role; ");
+        assertThat(roleReset.sql("tenant")).isEqualTo("session; role; ");
+        assertThat(roleReset.sql(null)).as("nothing is reported").isEqualTo("session; role; ");
+        assertThat(new PrepareRole.RoleReset(null, "session; ", "role; ").sql("app"))
                 .as("the login is unknown")
                 .isEqualTo("session; role; ");
     }
 
     @Test
     void matchingAuthorizationOnlyRestoresTheRole() throws SQLException {
-        assertThat(owners.roleFor("app").sql("app")).isEqualTo("set local role none; ");
+        assertThat(owners.resetFor("app").sql("app")).isEqualTo("set local role none; ");
 
-        owners.forget();
-        is("tenant", "tenant", false);
+        owners.clearCache();
+        givenRoles("tenant", "tenant", false);
 
-        assertThat(owners.roleFor("app").sql("tenant")).isEqualTo("set local role none; ");
+        assertThat(owners.resetFor("app").sql("tenant")).isEqualTo("set local role none; ");
     }
 
     @Test
     void membershipIsQueriedOnce() throws SQLException {
-        phaseTwo.says(MEMBER, true);
+        phaseTwo.returnValue(MEMBER, true);
 
-        owners.roleFor("other");
-        owners.roleFor("other");
+        owners.resetFor("other");
+        owners.resetFor("other");
 
         assertThat(phaseTwo.sent().stream().filter(sql -> sql.contains(MEMBER))).hasSize(1);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.Bench;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -21,31 +21,31 @@ class PrepareWaitsIT {
 
     private static final Duration SHORT = Duration.ofMillis(300);
 
-    private final Database database = Bench.impatient(PostgresServer.shared().createDatabase());
-    private final Bench bench = new Bench(database).withLockTimeout(SHORT);
+    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final JdbcFixture fixture = new JdbcFixture(database).withLockTimeout(SHORT);
 
     @BeforeAll
     void createTables() {
-        bench.withTables();
-        bench.execute("create table line (text text references note deferrable initially deferred)");
-        bench.execute("insert into note values ('row')");
+        fixture.withTables();
+        fixture.execute("create table line (text text references note deferrable initially deferred)");
+        fixture.execute("insert into note values ('row')");
     }
 
     @Test
     void waitForALockedFenceRowIsLimited() throws Exception {
-        Gid gid = new Gid(Bench.OWNER, bench.key("1"), Duration.ofSeconds(30));
+        Gid gid = new Gid(JdbcFixture.OWNER, fixture.key("1"), Duration.ofSeconds(30));
         FenceTable fence = FenceLocation.inSchema("public");
         try (Connection holder = database.connect();
                 Connection waiting = database.connect()) {
             holder.setAutoCommit(false);
-            Bench.execute(holder, fence.insertWork(Bench.OWNER, gid.key()));
+            JdbcFixture.execute(holder, fence.insertWork(JdbcFixture.OWNER, gid.key()));
             waiting.setAutoCommit(false);
 
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
-                    () -> Bench.execute(
+                    () -> JdbcFixture.execute(
                             waiting,
-                            GuardedPrepare.sql(gid, GuardedPrepare.bound(SHORT.toMillis() + "ms"), fence, "")));
+                            GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(SHORT.toMillis() + "ms"), fence, "")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
         }
@@ -55,29 +55,29 @@ class PrepareWaitsIT {
     void lockWaitOfADeferredConstraintIsLimited() throws Exception {
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
-            Bench.execute(other, "delete from note");
+            JdbcFixture.execute(other, "delete from note");
 
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
-                    () -> bench.inBranch(connection -> Bench.execute(connection, "insert into line values ('row')")));
+                    () -> fixture.inBranch(connection -> JdbcFixture.execute(connection, "insert into line values ('row')")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
         }
-        assertThat(bench.prepared()).isEmpty();
+        assertThat(fixture.prepared()).isEmpty();
     }
 
     @Test
     void applicationsLockTimeoutAppliesToDeferredConstraints() throws Exception {
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
-            Bench.execute(other, "delete from note");
+            JdbcFixture.execute(other, "delete from note");
 
             long before = System.nanoTime();
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
-                    () -> bench.inBranch(connection -> {
-                        Bench.execute(connection, "set local lock_timeout = '1500ms'");
-                        Bench.execute(connection, "insert into line values ('row')");
+                    () -> fixture.inBranch(connection -> {
+                        JdbcFixture.execute(connection, "set local lock_timeout = '1500ms'");
+                        JdbcFixture.execute(connection, "insert into line values ('row')");
                     }));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);

@@ -49,14 +49,14 @@ final class Branch {
     }
 
     /** Records a vote, unless the branch already has one. */
-    synchronized void voted(@Nullable Vote given) {
-        vote = vote == null ? given : vote;
+    synchronized void recordVote(@Nullable Vote newVote) {
+        vote = vote == null ? newVote : vote;
     }
 
     boolean agreesWith(Branch other) {
-        Vote mine = vote();
-        Vote theirs = other.vote();
-        return participant().equals(other.participant()) && (mine == null || theirs == null || mine == theirs);
+        Vote thisVote = vote();
+        Vote otherVote = other.vote();
+        return participant().equals(other.participant()) && (thisVote == null || otherVote == null || thisVote == otherVote);
     }
 
     /** Whether the branch has yet to acknowledge the decision. */
@@ -73,7 +73,7 @@ final class Branch {
         return isOpen() && attempts == 0;
     }
 
-    synchronized void attempted(String outcome, @Nullable String detail) {
+    synchronized void recordAttempt(String outcome, @Nullable String detail) {
         attempts++;
         result = outcome;
         lastError = outcome.equals("done") ? null : detail;

@@ -17,7 +17,7 @@ final class Dispatcher {
 
     private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(6);
     private static final long FIRST_PAUSE_MILLIS = 20;
-    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+    private static final long MAX_PAUSE_MILLIS = 1_000;
 
     private final Leases leases;
     private final Orders orders;
@@ -33,16 +33,16 @@ final class Dispatcher {
 
     /** Requests the missing votes, and returns why the transaction must abort; null if it may commit. */
     @Nullable
-    AbortReason collectVotes(Transaction transaction, Duration limit) throws InterruptedException {
+    AbortReason collectVotes(Transaction transaction, Duration timeout) throws InterruptedException {
         for (Branch branch : transaction.branches()) {
             if (branch.vote() == null && isStub(branch)) {
-                branch.voted(Vote.PREPARED);
+                branch.recordVote(Vote.PREPARED);
             } else if (branch.vote() == null) {
                 if (isUnreachable(branch)) {
                     return AbortReason.PARTICIPANT_UNREACHABLE;
                 }
-                orders.send("prepare", transaction.id(), branch, limit)
-                        .ifPresent(result -> branch.voted(Vote.fromWire(result.result())));
+                orders.send("prepare", transaction.id(), branch, timeout)
+                        .ifPresent(result -> branch.recordVote(Vote.fromWire(result.result())));
             }
             if (branch.vote() == null) {
                 return AbortReason.PREPARE_TIMEOUT;
@@ -78,13 +78,13 @@ final class Dispatcher {
     }
 
     private void deliver(TransactionId id, Branch branch, Decision decision) throws InterruptedException {
-        for (long pause = FIRST_PAUSE_MILLIS; branch.needsOrder(); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+        for (long pause = FIRST_PAUSE_MILLIS; branch.needsOrder(); pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
             faults.awaitRelease();
             if (faults.isDuplicating()) {
                 attempt(id, branch, decision);
             }
             BranchResult result = attempt(id, branch, decision);
-            branch.attempted(result.result(), result.detail());
+            branch.recordAttempt(result.result(), result.detail());
             if (branch.needsOrder()) {
                 Thread.sleep(pause);
             }

@@ -46,7 +46,7 @@ final class Leases {
         return lease;
     }
 
-    void end(String participant, String instance) {
+    void deregister(String participant, String instance) {
         Optional.ofNullable(participants.get(participant)).ifPresent(leases -> leases.remove(instance));
     }
 

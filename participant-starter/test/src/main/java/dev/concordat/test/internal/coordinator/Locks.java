@@ -98,18 +98,18 @@ final class Locks {
     private synchronized @Nullable LockView tryAcquire(String name, TimedLockRequest request) {
         String holder = Problem.required(request.holder(), "holder");
         Instant expiry = Instant.now().plus(Problem.required(request.ttl(), "ttl"));
-        LockView before = held(name).orElse(null);
-        if (before == null && request.token() != null) {
+        LockView existing = held(name).orElse(null);
+        if (existing == null && request.token() != null) {
             throw Problem.conflict("lock-lost", "The lock '" + name + "' has ended.");
         }
-        if (before != null
-                && !(holder.equals(before.holder())
-                        && (request.token() == null || request.token().equals(before.token())))) {
+        if (existing != null
+                && !(holder.equals(existing.holder())
+                        && (request.token() == null || request.token().equals(existing.token())))) {
             return null;
         }
-        LockView lock = before == null
+        LockView lock = existing == null
                 ? new LockView(name, holder, null, null, ++tokens, Instant.now(), expiry, null)
-                : new LockView(name, holder, null, null, before.token(), before.acquiredAt(), expiry, null);
+                : new LockView(name, holder, null, null, existing.token(), existing.acquiredAt(), expiry, null);
         locks.put(name, lock);
         return lock;
     }

@@ -44,7 +44,7 @@ final class Orders {
     }
 
     /** Sends an order to the branch's holder or else to any instance, and returns its result if it arrives in time. */
-    synchronized Optional<BranchResult> send(String action, TransactionId transaction, Branch branch, Duration limit)
+    synchronized Optional<BranchResult> send(String action, TransactionId transaction, Branch branch, Duration timeout)
             throws InterruptedException {
         String channel = leases.channel(branch.participant(), branch.instance()).orElse(null);
         PollOrder order = new PollOrder(
@@ -57,9 +57,9 @@ final class Orders {
         pending.put(order.id(), sent);
         notifyAll();
         try {
-            long end = System.nanoTime() + limit.toNanos();
-            while (sent.results == null && end - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            long deadline = System.nanoTime() + timeout.toNanos();
+            while (sent.results == null && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
             return sent.results == null
                     ? Optional.empty()
@@ -71,26 +71,26 @@ final class Orders {
 
     /** Takes the results of a poll, and waits for the next order. */
     synchronized PollResponse poll(PollRequest request) throws InterruptedException {
-        Pending answered = pending.get(request.order());
-        if (answered != null) {
-            answered.results = Objects.requireNonNullElse(request.results(), List.of());
+        Pending completed = pending.get(request.order());
+        if (completed != null) {
+            completed.results = Objects.requireNonNullElse(request.results(), List.of());
             notifyAll();
         }
         if (request.timeout() == null) {
             return new PollResponse(null);
         }
-        long end = System.nanoTime() + request.timeout().toNanos();
+        long deadline = System.nanoTime() + request.timeout().toNanos();
         String slot = request.channel() + "/" + request.slot();
-        while (end - System.nanoTime() > 0) {
+        while (deadline - System.nanoTime() > 0) {
             for (Pending next : pending.values()) {
                 if (isFor(next, request, slot)) {
                     next.slot = slot;
                     return new PollResponse(next.order);
                 }
             }
-            long polling = epoch;
-            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-            if (polling != epoch) {
+            long startEpoch = epoch;
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            if (startEpoch != epoch) {
                 break;
             }
         }

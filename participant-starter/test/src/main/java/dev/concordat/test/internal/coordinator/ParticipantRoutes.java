@@ -41,7 +41,7 @@ final class ParticipantRoutes {
                         request.variable(2),
                         request.body(LeaseRequest.class))));
         router.add("DELETE", INSTANCE, request -> {
-            leases.end(request.variable(1), request.variable(2));
+            leases.deregister(request.variable(1), request.variable(2));
             orders.endPolls();
             return new Response(204, null);
         });

@@ -65,8 +65,8 @@ final class Transaction {
         }
         Map<String, Branch> merged = new LinkedHashMap<>(branches);
         for (Branch branch : listed) {
-            Branch known = merged.putIfAbsent(branch.id(), branch);
-            if (known == null ? decision != null : !known.agreesWith(branch)) {
+            Branch existing = merged.putIfAbsent(branch.id(), branch);
+            if (existing == null ? decision != null : !existing.agreesWith(branch)) {
                 throw Problem.conflict("branch-conflict", "Branch " + branch.id() + " contradicts an earlier request.");
             }
         }
@@ -75,7 +75,7 @@ final class Transaction {
         }
         branches.putAll(merged);
         listed.forEach(
-                branch -> Objects.requireNonNull(branches.get(branch.id())).voted(branch.vote()));
+                branch -> Objects.requireNonNull(branches.get(branch.id())).recordVote(branch.vote()));
     }
 
     /** Decides to abort for the reason, or to commit without one. Returns false if the transaction was decided before. */

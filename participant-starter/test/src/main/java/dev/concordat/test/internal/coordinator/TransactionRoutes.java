@@ -79,19 +79,19 @@ final class TransactionRoutes {
     }
 
     private Response commitAll(Router.Request request) throws InterruptedException {
-        List<GroupedAnswer> answers = new ArrayList<>();
-        for (GroupedCommit one : request.body(CommitsRequest.class).commits()) {
+        List<GroupedAnswer> responses = new ArrayList<>();
+        for (GroupedCommit item : request.body(CommitsRequest.class).commits()) {
             Response response;
             try {
                 response =
-                        commit(TransactionId.parse(one.transaction()), new CommitRequest(null, one.branches(), null));
+                        commit(TransactionId.parse(item.transaction()), new CommitRequest(null, item.branches(), null));
             } catch (Problem problem) {
                 response = problem.response();
             }
-            answers.add(
-                    new GroupedAnswer(one.transaction(), response.status(), Objects.requireNonNull(response.body())));
+            responses.add(
+                    new GroupedAnswer(item.transaction(), response.status(), Objects.requireNonNull(response.body())));
         }
-        return Response.ok(new CommitsResponse(answers));
+        return Response.ok(new CommitsResponse(responses));
     }
 
     private Response abort(Router.Request request) {

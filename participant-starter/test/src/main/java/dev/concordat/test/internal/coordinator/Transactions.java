@@ -79,10 +79,10 @@ public final class Transactions {
         Transaction transaction = request.branches() == null ? get(id) : getOrCreate(id);
         transaction.merge(branches);
         if (transaction.decision() == null) {
-            Duration limit = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
-            decide(transaction, dispatcher.collectVotes(transaction, limit));
+            Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
+            decide(transaction, dispatcher.collectVotes(transaction, timeout));
         }
-        return afterPhaseTwo(transaction, COMMIT_WAIT);
+        return awaitPhaseTwo(transaction, COMMIT_WAIT);
     }
 
     /** Decides to abort unless the transaction is committed, and returns the transaction with either decision. */
@@ -93,7 +93,7 @@ public final class Transactions {
             transaction.merge(branches);
             decide(transaction, AbortReason.REQUESTED);
         }
-        return afterPhaseTwo(transaction, ABORT_WAIT);
+        return awaitPhaseTwo(transaction, ABORT_WAIT);
     }
 
     /** Returns the outcome of a branch. An expired inquiry aborts an undecided transaction. */
@@ -131,9 +131,9 @@ public final class Transactions {
     }
 
     /** Waits for one attempt per branch, so that a test sees the outcome in its databases as soon as the call returns. */
-    private TransactionView afterPhaseTwo(Transaction transaction, Duration limit) {
+    private TransactionView awaitPhaseTwo(Transaction transaction, Duration timeout) {
         Wait.until(
-                limit,
+                timeout,
                 () -> faults.isHolding() || transaction.branches().stream().noneMatch(Branch::awaitsFirstAttempt));
         return transaction.view();
     }

@@ -11,10 +11,10 @@ public final class Wait {
     private Wait() {}
 
     /** Returns whether the condition held before the time was up or the thread was interrupted. */
-    public static boolean until(Duration limit, BooleanSupplier condition) {
-        long end = System.nanoTime() + limit.toNanos();
+    public static boolean until(Duration timeout, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (long pause = 1; !condition.getAsBoolean(); pause = Math.min(pause + 1, 20)) {
-            if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
                 return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));

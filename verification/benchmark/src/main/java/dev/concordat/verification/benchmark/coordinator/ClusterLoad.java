@@ -1,6 +1,6 @@
 package dev.concordat.verification.benchmark.coordinator;
 
-import dev.concordat.participant.internal.branch.Rendezvous;
+import dev.concordat.participant.internal.branch.RendezvousHash;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.request.CommitReply;
@@ -48,7 +48,7 @@ final class ClusterLoad {
 
     /** Returns the index of the cluster for the key, among this many of equal weight. */
     static int choose(String key, int clusters) {
-        return Rendezvous.choose(key, IntStream.range(0, clusters).boxed().toList(), i -> "c" + i, i -> 1)
+        return RendezvousHash.choose(key, IntStream.range(0, clusters).boxed().toList(), i -> "c" + i, i -> 1)
                 .orElseThrow();
     }
 

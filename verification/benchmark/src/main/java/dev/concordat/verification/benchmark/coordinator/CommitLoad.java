@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark.coordinator;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.KeptConnection;
+import dev.concordat.verification.support.KeepAliveConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,17 +52,17 @@ final class CommitLoad {
 
     /** Sends one commit per request, spreading the callers over the ports. */
     Result single(int callers, List<Integer> ports) throws InterruptedException {
-        return run(callers, 1, ports, connection -> isAnswered(connection, branches));
+        return run(callers, 1, ports, connection -> commitOne(connection, branches));
     }
 
     /** Sends the given number of commits per request. */
-    Result batched(int callers, int each, List<Integer> ports) throws InterruptedException {
-        return run(callers, each, ports, connection -> areAnswered(connection, each, branches));
+    Result batched(int callers, int batchSize, List<Integer> ports) throws InterruptedException {
+        return run(callers, batchSize, ports, connection -> commitBatch(connection, batchSize, branches));
     }
 
     /** Sends one request and returns whether it succeeded. */
-    private interface Call {
-        boolean by(KeptConnection connection) throws IOException;
+    private interface RequestSender {
+        boolean send(KeepAliveConnection connection) throws IOException;
     }
 
     /**
@@ -70,13 +70,13 @@ final class CommitLoad {
      *
      * @param branches the end of the request body
      */
-    static boolean isAnswered(KeptConnection connection, String branches) throws IOException {
+    static boolean commitOne(KeepAliveConnection connection, String branches) throws IOException {
         String path = "/v1/transactions/" + newId() + "/commit";
         return connection.post(path, "{\"await\":\"decision\"," + branches) == 200;
     }
 
     /** Sends a group of commits, each of which has its own result. */
-    static boolean areAnswered(KeptConnection connection, int commits, String branches) throws IOException {
+    static boolean commitBatch(KeepAliveConnection connection, int commits, String branches) throws IOException {
         String body = IntStream.range(0, commits)
                 .mapToObj(i -> "{\"transaction\":\"" + newId() + "\"," + branches)
                 .collect(Collectors.joining(",", "{\"commits\":[", "]}"));
@@ -91,17 +91,17 @@ final class CommitLoad {
         return TransactionId.of(System.currentTimeMillis(), random);
     }
 
-    private Result run(int callers, int each, List<Integer> ports, Call call) throws InterruptedException {
+    private Result run(int callers, int batchSize, List<Integer> ports, RequestSender requestSender) throws InterruptedException {
         Queue<Long> nanos = new ConcurrentLinkedQueue<>();
         AtomicLong refused = new AtomicLong();
         Duration before = cpu();
-        long end = System.nanoTime() + slice.toNanos();
+        long deadline = System.nanoTime() + slice.toNanos();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < callers; i++) {
-            KeptConnection connection = new KeptConnection(ports.get(i % ports.size()));
+            KeepAliveConnection connection = new KeepAliveConnection(ports.get(i % ports.size()));
             threads.add(Thread.ofVirtual().start(() -> {
-                for (long begin = System.nanoTime(); begin < end; begin = System.nanoTime()) {
-                    if (succeeds(call, connection)) {
+                for (long begin = System.nanoTime(); begin < deadline; begin = System.nanoTime()) {
+                    if (trySend(requestSender, connection)) {
                         nanos.add(System.nanoTime() - begin);
                     } else {
                         refused.incrementAndGet();
@@ -116,7 +116,7 @@ final class CommitLoad {
         if (sorted.length == 0) {
             throw new IllegalStateException("no commit in " + slice + "; " + refused + " requests failed");
         }
-        double count = (double) each * sorted.length;
+        double count = (double) batchSize * sorted.length;
         return new Result(
                 count * NANOS_PER_SECOND / slice.toNanos(),
                 NANOSECONDS.toMicros(cpu().minus(before).toNanos()) / count,
@@ -124,9 +124,9 @@ final class CommitLoad {
                 refused.get());
     }
 
-    private static boolean succeeds(Call call, KeptConnection connection) {
+    private static boolean trySend(RequestSender requestSender, KeepAliveConnection connection) {
         try {
-            return call.by(connection);
+            return requestSender.send(connection);
         } catch (IOException e) {
             return false;
         }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Creates the data directory of a node that died with undelivered decisions, by writing to its log directly. */
 final class FilledLog {
 
-    private static final int GROUP = 50;
+    private static final int BATCH_SIZE = 50;
 
     private FilledLog() {}
 
@@ -30,21 +30,21 @@ final class FilledLog {
      * port.
      */
     static Path of(Path directory, int undelivered, String participant, int port) throws IOException {
-        Path alive = directory.resolve("alive");
-        Path left = directory.resolve("left");
-        Files.createDirectories(alive);
+        Path liveDirectory = directory.resolve("alive");
+        Path crashCopy = directory.resolve("left");
+        Files.createDirectories(liveDirectory);
         List<RaftOptions.Member> members = List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free()));
-        RaftOptions options = RaftOptions.of("n1", "concordat", alive, members);
-        try (RatisLog log = RatisLog.open(options, List.of(), (why, cause) -> System.out.println(why))) {
+        RaftOptions options = RaftOptions.of("n1", "concordat", liveDirectory, members);
+        try (RatisLog log = RatisLog.open(options, List.of(), (reason, cause) -> System.out.println(reason))) {
             log.append(List.of(new Command.Register(
                             new ParticipantName(participant), "i1", "http://127.0.0.1:" + port, Duration.ofHours(1))))
                     .join();
-            for (int i = 0; i < undelivered; i += GROUP) {
-                log.append(commits(GROUP, participant)).join();
+            for (int i = 0; i < undelivered; i += BATCH_SIZE) {
+                log.append(commits(BATCH_SIZE, participant)).join();
             }
-            copy(alive, left);
+            copy(liveDirectory, crashCopy);
         }
-        return left;
+        return crashCopy;
     }
 
     /** Returns commits of new transactions with two branches each. */

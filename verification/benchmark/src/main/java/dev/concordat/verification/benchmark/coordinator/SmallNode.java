@@ -4,7 +4,7 @@ import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.benchmark.Settings;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
@@ -22,20 +22,20 @@ final class SmallNode implements AutoCloseable {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final JavaProcess process;
 
-    private SmallNode(Path data, List<String> furtherOptions) throws IOException {
+    private SmallNode(Path data, List<String> extraOptions) throws IOException {
         UnpackedJar jar = UnpackedJar.of(Coordinators.JAR);
         int port = Ports.free();
         Path scratch = Files.createTempDirectory("concordat-benchmark-");
-        this.leash = ProcessLeash.around(scratch);
+        this.reaper = ProcessReaper.start(scratch);
         this.process = new JavaProcess(
                 new JavaProcess.Command(
                         "node",
                         List.of(),
                         jar.jar(),
-                        Stream.of(UnpackedJar.SMALL, jar.options(), furtherOptions)
+                        Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, jar.options(), extraOptions)
                                 .flatMap(List::stream)
                                 .toList(),
                         List.of(
@@ -44,7 +44,7 @@ final class SmallNode implements AutoCloseable {
                                 "--concordat.raft.address=127.0.0.1:" + Ports.free()),
                         URI.create("http://127.0.0.1:" + port)),
                 Settings.TARGET.resolve("node-" + port + "-" + System.currentTimeMillis() + ".log"),
-                leash);
+                reaper);
     }
 
     /** Starts a node with the given additional JVM options, and waits until it is ready. */
@@ -78,7 +78,7 @@ final class SmallNode implements AutoCloseable {
     }
 
     /** Returns the sum of the Prometheus series with the given prefix, of which there must be at least one. */
-    long measured(String prefix) throws IOException, InterruptedException {
+    long metricSum(String prefix) throws IOException, InterruptedException {
         return get("/actuator/prometheus")
                 .body()
                 .lines()
@@ -104,6 +104,6 @@ final class SmallNode implements AutoCloseable {
     public void close() {
         process.kill();
         http.close();
-        leash.close();
+        reaper.close();
     }
 }

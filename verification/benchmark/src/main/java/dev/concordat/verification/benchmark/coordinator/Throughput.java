@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark.coordinator;
 import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.benchmark.failover.AnsweringParticipant;
+import dev.concordat.verification.benchmark.failover.AckingParticipant;
 import dev.concordat.verification.support.WarmUp;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class Throughput {
         // Every node needs the same number of callers.
         int callers = Math.ceilDiv(CALLERS, ports.size()) * ports.size();
         int batch = Math.ceilDiv(CALLERS * BATCH, callers);
-        try (AnsweringParticipant bank = new AnsweringParticipant()) {
+        try (AckingParticipant bank = new AckingParticipant()) {
             CommitLoad load = new CommitLoad(nodes, bank.url(), settings.slice());
             boolean warm = new WarmUp(warmUp)
                     .run(name, nodes, () -> load.batched(callers, batch, ports).rate());

@@ -12,7 +12,7 @@ import java.util.List;
 /** Verifies that acknowledged commits are durable, by querying their outcomes again (S5). */
 final class CommitCheck {
 
-    private static final int AT_ONCE = Limits.MAX_INQUIRIES;
+    private static final int BATCH_SIZE = Limits.MAX_INQUIRIES;
     private static final Duration BUDGET = Duration.ofSeconds(30);
 
     private final CoordinatorClient coordinators;
@@ -29,12 +29,12 @@ final class CommitCheck {
                 .filter(Call::committed)
                 .map(call -> new Inquiry(call.transaction().value(), "1", null, null))
                 .toList();
-        for (int from = 0; from < acknowledged.size(); from += AT_ONCE) {
-            checkSome(acknowledged.subList(from, Math.min(acknowledged.size(), from + AT_ONCE)));
+        for (int from = 0; from < acknowledged.size(); from += BATCH_SIZE) {
+            checkBatch(acknowledged.subList(from, Math.min(acknowledged.size(), from + BATCH_SIZE)));
         }
     }
 
-    private void checkSome(List<Inquiry> inquiries) {
+    private void checkBatch(List<Inquiry> inquiries) {
         List<BranchOutcome> outcomes = coordinators
                 .outcomes(inquiries, BUDGET)
                 .orElseThrow(() -> new IllegalStateException("no coordinator answers inquiries"))

@@ -78,12 +78,12 @@ final class Committers implements AutoCloseable {
     }
 
     /** Removes and returns the calls that have finished since the last invocation. */
-    List<Call> take() {
-        List<Call> taken = new ArrayList<>();
+    List<Call> drain() {
+        List<Call> drained = new ArrayList<>();
         for (Call call = calls.poll(); call != null; call = calls.poll()) {
-            taken.add(call);
+            drained.add(call);
         }
-        return taken;
+        return drained;
     }
 
     @Override

@@ -12,11 +12,11 @@ record Distribution(List<Long> sorted) {
     }
 
     /** Returns the given quantile by the nearest-rank method. */
-    double millis(double share) {
+    double millis(double quantile) {
         if (sorted.isEmpty()) {
             return Double.NaN;
         }
-        int rank = (int) Math.ceil(share * sorted.size());
+        int rank = (int) Math.ceil(quantile * sorted.size());
         return sorted.get(Math.max(0, rank - 1)) / 1e6;
     }
 

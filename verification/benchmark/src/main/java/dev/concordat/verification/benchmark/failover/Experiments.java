@@ -11,16 +11,16 @@ import java.util.stream.Stream;
 final class Experiments {
 
     /** The wait before each outage, so that it hits a working cluster. */
-    private static final Duration CALM = Duration.ofSeconds(1);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
     private static final Duration SLICE = Duration.ofSeconds(8);
 
     private final FailoverCluster cluster;
-    private final CommitCheck evidence;
+    private final CommitCheck commitCheck;
 
-    Experiments(FailoverCluster cluster, CommitCheck evidence) {
+    Experiments(FailoverCluster cluster, CommitCheck commitCheck) {
         this.cluster = cluster;
-        this.evidence = evidence;
+        this.commitCheck = commitCheck;
     }
 
     /** Disables the leader the given number of times, and measures from the start of each outage. */
@@ -28,23 +28,23 @@ final class Experiments {
         if (times == 0) {
             return List.of();
         }
-        List<Long> ofCluster = new ArrayList<>();
-        List<Long> ofWorstClient = new ArrayList<>();
+        List<Long> clusterGaps = new ArrayList<>();
+        List<Long> worstClientGaps = new ArrayList<>();
         long failed = 0;
         List<Call> earlier = List.of();
         for (int i = 1; i <= times; i++) {
-            Thread.sleep(CALM);
+            Thread.sleep(SETTLE_TIME);
             JavaProcess leader = cluster.awaitLeader();
             long from = System.nanoTime();
             outage.begin(leader);
-            Thread.sleep(outage.lasts());
+            Thread.sleep(outage.duration());
             outage.end(leader);
             long to = System.nanoTime();
-            List<Call> calls = clients.take();
-            evidence.check(calls);
-            List<Call> known = Stream.of(earlier, calls).flatMap(List::stream).toList();
-            ofCluster.add(Gaps.ofCluster(known, from, to));
-            ofWorstClient.add(Gaps.ofWorstClient(known, from, to));
+            List<Call> calls = clients.drain();
+            commitCheck.check(calls);
+            List<Call> recentCalls = Stream.of(earlier, calls).flatMap(List::stream).toList();
+            clusterGaps.add(Gaps.ofCluster(recentCalls, from, to));
+            worstClientGaps.add(Gaps.ofWorstClient(recentCalls, from, to));
             failed += calls.stream().filter(call -> !call.committed()).count();
             earlier = calls;
             System.out.printf(
@@ -54,13 +54,13 @@ final class Experiments {
                     i,
                     times,
                     leader.name(),
-                    ofCluster.getLast() / 1_000_000,
-                    ofWorstClient.getLast() / 1_000_000);
+                    clusterGaps.getLast() / 1_000_000,
+                    worstClientGaps.getLast() / 1_000_000);
         }
         return List.of(
-                "leader " + outage.name() + ": time without any commit: " + Distribution.of(ofCluster),
+                "leader " + outage.name() + ": time without any commit: " + Distribution.of(clusterGaps),
                 "leader " + outage.name() + ": time without a commit for the unluckiest client: "
-                        + Distribution.of(ofWorstClient),
+                        + Distribution.of(worstClientGaps),
                 "leader " + outage.name() + ": calls that did not end as committed: " + failed);
     }
 
@@ -69,7 +69,7 @@ final class Experiments {
         if (rounds == 0) {
             return List.of();
         }
-        clients.take();
+        clients.drain();
         List<Long> durations = new ArrayList<>();
         List<Call> failed = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
@@ -77,9 +77,9 @@ final class Experiments {
                 node.stop();
                 node.start();
                 node.awaitReady();
-                Thread.sleep(CALM);
-                List<Call> calls = clients.take();
-                evidence.check(calls);
+                Thread.sleep(SETTLE_TIME);
+                List<Call> calls = clients.drain();
+                commitCheck.check(calls);
                 calls.forEach(call -> durations.add(call.nanos()));
                 calls.stream().filter(call -> !call.committed()).forEach(failed::add);
             }
@@ -91,23 +91,23 @@ final class Experiments {
     }
 
     /** Compares the performance of three nodes and of two, alternating between them. */
-    List<String> oneNodeDown(int turns, Committers clients) throws InterruptedException {
-        if (turns == 0) {
+    List<String> oneNodeDown(int rounds, Committers clients) throws InterruptedException {
+        if (rounds == 0) {
             return List.of();
         }
         List<Long> three = new ArrayList<>();
         List<Long> two = new ArrayList<>();
-        for (int i = 0; i < turns; i++) {
+        for (int i = 0; i < rounds; i++) {
             three.addAll(slice(clients));
             JavaProcess follower = cluster.awaitFollower();
             follower.kill();
-            Thread.sleep(CALM);
+            Thread.sleep(SETTLE_TIME);
             two.addAll(slice(clients));
             follower.start();
             follower.awaitReady();
-            Thread.sleep(CALM);
+            Thread.sleep(SETTLE_TIME);
         }
-        double seconds = turns * SLICE.toMillis() / 1000.0;
+        double seconds = rounds * SLICE.toMillis() / 1000.0;
         return List.of(
                 String.format(
                         Locale.ROOT, "three nodes: %.0f commits/s, %s", three.size() / seconds, Distribution.of(three)),
@@ -123,10 +123,10 @@ final class Experiments {
     }
 
     private List<Long> slice(Committers clients) throws InterruptedException {
-        clients.take();
+        clients.drain();
         Thread.sleep(SLICE);
-        List<Call> calls = clients.take();
-        evidence.check(calls);
+        List<Call> calls = clients.drain();
+        commitCheck.check(calls);
         return calls.stream().filter(Call::committed).map(Call::nanos).toList();
     }
 }

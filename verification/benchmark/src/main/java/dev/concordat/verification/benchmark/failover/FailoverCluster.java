@@ -4,7 +4,7 @@ import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ final class FailoverCluster implements AutoCloseable {
 
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
 
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final List<JavaProcess> nodes;
     private final Cluster cluster;
 
@@ -30,11 +30,11 @@ final class FailoverCluster implements AutoCloseable {
      */
     FailoverCluster(StackPlan plan, String token) throws IOException {
         Path data = Files.createTempDirectory("concordat-failover-");
-        this.leash = ProcessLeash.around(data);
+        this.reaper = ProcessReaper.start(data);
         Commands commands = new Commands(plan, data);
         this.nodes = IntStream.range(0, plan.ports().coordinators().size())
                 .mapToObj(commands::coordinator)
-                .map(command -> new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), leash))
+                .map(command -> new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), reaper))
                 .toList();
         this.cluster = new Cluster(nodes, token);
     }
@@ -76,6 +76,6 @@ final class FailoverCluster implements AutoCloseable {
     @Override
     public void close() {
         nodes.stream().filter(JavaProcess::isAlive).forEach(JavaProcess::kill);
-        leash.close();
+        reaper.close();
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark.failover;
 
 import dev.concordat.verification.chaos.host.Firewall;
-import dev.concordat.verification.chaos.host.Guard;
+import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.PacketRule;
@@ -28,20 +28,20 @@ final class IsolatedHosts implements AutoCloseable {
     private static final int HTTP_PORT = 8700;
     private static final int RAFT_PORT = 8800;
 
-    private final Guard guard = new Guard();
+    private final CleanupGuard cleanupGuard = new CleanupGuard();
     private final Network network;
     private final Firewall firewall;
 
     IsolatedHosts() {
-        RunDirectory run = RunDirectory.make();
-        guard.atEnd("rm -rf " + run.path());
-        this.network = Network.of(run.id(), NAMES, guard);
-        this.firewall = new Firewall(network.inside());
+        RunDirectory run = RunDirectory.create();
+        cleanupGuard.onExit("rm -rf " + run.path());
+        this.network = Network.of(run.id(), NAMES, cleanupGuard);
+        this.firewall = new Firewall(network.namespacedHosts());
     }
 
     /** Returns the address of the clients and the participant. */
     String clientAddress() {
-        return network.outside().address();
+        return network.hostMachine().address();
     }
 
     StackPlan plan(Path repository, Path logs, List<String> arguments) {
@@ -77,11 +77,11 @@ final class IsolatedHosts implements AutoCloseable {
 
             @Override
             public void begin(JavaProcess node) {
-                firewall.put("isolation", around(network.host(node.name())));
+                firewall.put("isolation", isolationRules(network.host(node.name())));
             }
 
             @Override
-            public Duration lasts() {
+            public Duration duration() {
                 return Duration.ofSeconds(5);
             }
 
@@ -93,10 +93,10 @@ final class IsolatedHosts implements AutoCloseable {
         };
     }
 
-    private List<PacketRule> around(Host host) {
-        List<Host> others = new ArrayList<>(network.inside());
+    private List<PacketRule> isolationRules(Host host) {
+        List<Host> others = new ArrayList<>(network.namespacedHosts());
         others.remove(host);
-        others.add(network.outside());
+        others.add(network.hostMachine());
         List<PacketRule> rules = new ArrayList<>();
         for (Host other : others) {
             rules.add(new PacketRule.Drop(other, host, 100));
@@ -107,6 +107,6 @@ final class IsolatedHosts implements AutoCloseable {
 
     @Override
     public void close() {
-        guard.close();
+        cleanupGuard.close();
     }
 }

@@ -13,7 +13,7 @@ interface Outage {
     void begin(JavaProcess node);
 
     /** Returns the duration of the outage. */
-    Duration lasts();
+    Duration duration();
 
     /** Restores the node and returns when it is ready. */
     void end(JavaProcess node);
@@ -31,7 +31,7 @@ interface Outage {
         }
 
         @Override
-        public Duration lasts() {
+        public Duration duration() {
             return Duration.ofSeconds(1);
         }
 
@@ -55,7 +55,7 @@ interface Outage {
         }
 
         @Override
-        public Duration lasts() {
+        public Duration duration() {
             return Duration.ofSeconds(5);
         }
 

@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark.locks;
 
 import dev.concordat.verification.benchmark.Coordinators;
-import dev.concordat.verification.support.KeptConnection;
+import dev.concordat.verification.support.KeepAliveConnection;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class ConcordatLocks implements LockServer {
 
     @Override
     public Client connect(int caller) {
-        KeptConnection connection = new KeptConnection(cluster.leaderPort());
+        KeepAliveConnection connection = new KeepAliveConnection(cluster.leaderPort());
         String request = "{\"holder\":\"caller-" + caller + "\",\"ttl\":\"PT60S\",\"wait\":\"PT30S\"}";
         return new Client() {
             @Override

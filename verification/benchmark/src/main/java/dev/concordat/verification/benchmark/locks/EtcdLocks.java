@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.benchmark.Settings;
 import dev.concordat.verification.support.Ports;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,14 +43,14 @@ final class EtcdLocks implements LockServer {
     private static final MethodDescriptor<Empty, Empty> LOCK = method("v3lockpb.Lock/Lock");
     private static final MethodDescriptor<Empty, Empty> UNLOCK = method("v3lockpb.Lock/Unlock");
 
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final List<ProcessHandle> nodes = new ArrayList<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** Starts three nodes of the given executable. */
     EtcdLocks(String etcd) throws IOException {
         Path data = Files.createTempDirectory("concordat-benchmark-etcd-");
-        leash = ProcessLeash.around(data);
+        reaper = ProcessReaper.start(data);
         List<String> peers = Stream.generate(() -> "http://127.0.0.1:" + Ports.free())
                 .limit(NODES)
                 .toList();
@@ -72,7 +72,7 @@ final class EtcdLocks implements LockServer {
                     .redirectOutput(
                             Settings.TARGET.resolve("etcd-" + node + ".log").toFile())
                     .start();
-            leash.hold(process);
+            reaper.register(process);
             nodes.add(process.toHandle());
             channels.add(NettyChannelBuilder.forAddress("127.0.0.1", port)
                     .proxyDetector(target -> null)
@@ -154,6 +154,6 @@ final class EtcdLocks implements LockServer {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        leash.close();
+        reaper.close();
     }
 }

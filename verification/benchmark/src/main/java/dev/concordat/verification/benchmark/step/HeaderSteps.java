@@ -22,32 +22,32 @@ import org.openjdk.jmh.annotations.State;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class HeaderSteps {
 
-    private final TransactionHeader call = new TransactionHeader(
+    private final TransactionHeader request = new TransactionHeader(
             TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]),
             Duration.ofSeconds(20),
             new BranchId("1"));
-    private final BranchesHeader answer = new BranchesHeader(
+    private final BranchesHeader response = new BranchesHeader(
             List.of(new BranchesHeader.Entry(new BranchId("1"), new ParticipantName("bank-a"), Vote.PREPARED)));
-    private final String callWritten = call.format();
-    private final String answerWritten = answer.format();
+    private final String requestText = request.format();
+    private final String responseText = response.format();
 
     @Benchmark
     public String writeCall() {
-        return call.format();
+        return request.format();
     }
 
     @Benchmark
     public TransactionHeader readCall() {
-        return TransactionHeader.parse(callWritten);
+        return TransactionHeader.parse(requestText);
     }
 
     @Benchmark
     public String writeAnswer() {
-        return answer.format();
+        return response.format();
     }
 
     @Benchmark
     public BranchesHeader readAnswer() {
-        return BranchesHeader.parse(answerWritten);
+        return BranchesHeader.parse(responseText);
     }
 }

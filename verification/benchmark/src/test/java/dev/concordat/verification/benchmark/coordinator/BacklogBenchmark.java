@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.KeptConnection;
+import dev.concordat.verification.support.KeepAliveConnection;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.Profile;
-import dev.concordat.verification.support.Usage;
+import dev.concordat.verification.support.CpuUsage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,37 +56,37 @@ class BacklogBenchmark {
         startEmpty(directory);
         Path data = FilledLog.of(directory, Integer.getInteger("benchmark.undelivered", 100_000), "bank", bank);
         try (SmallNode node = restart(data)) {
-            say(node);
+            print(node);
             load(node, Integer.getInteger("benchmark.load", 30));
-            say(node);
+            print(node);
             assertThat(node.handle().isAlive()).isTrue();
             drain(node, bank);
             refused.set(0);
             load(node, 10);
-            say(node);
+            print(node);
             assertThat(node.output()).doesNotContain("OutOfMemoryError");
         }
     }
 
     /** Takes the median of five starts, because a single start may be an outlier. */
     private void startEmpty(Path directory) throws IOException {
-        List<Usage> starts = new ArrayList<>();
+        List<CpuUsage> starts = new ArrayList<>();
         for (int i = 0; i < STARTS; i++) {
             try (SmallNode node = SmallNode.start(directory.resolve("empty" + i))) {
-                starts.add(Usage.of(node.handle()));
+                starts.add(CpuUsage.of(node.handle()));
             }
         }
 
-        starts.sort(Comparator.comparing(Usage::cpu));
-        Usage middle = starts.get(STARTS / 2);
-        System.out.println(Profile.ofStart("a start with an empty directory", middle));
+        starts.sort(Comparator.comparing(CpuUsage::cpu));
+        CpuUsage middle = starts.get(STARTS / 2);
+        System.out.println(Profile.ofStartup("a start with an empty directory", middle));
     }
 
     private SmallNode restart(Path data) throws IOException {
         long begin = System.nanoTime();
         SmallNode node = SmallNode.start(data);
         long millis = millisSince(begin);
-        System.out.println(Profile.ofStart("ready after " + millis + " ms, with a backlog", Usage.of(node.handle())));
+        System.out.println(Profile.ofStartup("ready after " + millis + " ms, with a backlog", CpuUsage.of(node.handle())));
         return node;
     }
 
@@ -111,7 +111,7 @@ class BacklogBenchmark {
 
     private void commitUntil(int port, long end) {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
-        try (KeptConnection connection = new KeptConnection(port)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
             while (System.nanoTime() < end) {
                 ThreadLocalRandom.current().nextBytes(random);
                 String id = TransactionId.of(System.currentTimeMillis(), random).value();
@@ -145,12 +145,12 @@ class BacklogBenchmark {
 
     private void drain(SmallNode node, int port) throws Exception {
         HttpServer bank = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-        bank.createContext("/", this::carryOut);
+        bank.createContext("/", this::execute);
         bank.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         long begin = System.nanoTime();
         bank.start();
         try {
-            for (int seconds = 0; seconds < 180 && node.measured(UNFINISHED) > 0; seconds++) {
+            for (int seconds = 0; seconds < 180 && node.metricSum(UNFINISHED) > 0; seconds++) {
                 // Polling more often would distort the measurement.
                 Thread.sleep(1_000);
             }
@@ -159,15 +159,15 @@ class BacklogBenchmark {
         }
         System.out.printf(
                 "drained after %d ms: branches %,d, deliveries %,d, left %d%n",
-                millisSince(begin), delivered.size(), deliveries.get(), node.measured(UNFINISHED));
-        assertThat(node.measured(UNFINISHED)).as("left").isZero();
+                millisSince(begin), delivered.size(), deliveries.get(), node.metricSum(UNFINISHED));
+        assertThat(node.metricSum(UNFINISHED)).as("left").isZero();
         assertThat(deliveries.get()).as("deliveries, one for each branch").isEqualTo(delivered.size());
     }
 
-    private void carryOut(HttpExchange exchange) throws IOException {
-        JsonNode asked = MAPPER.readTree(exchange.getRequestBody().readAllBytes());
+    private void execute(HttpExchange exchange) throws IOException {
+        JsonNode request = MAPPER.readTree(exchange.getRequestBody().readAllBytes());
         List<Map<String, String>> results = StreamSupport.stream(
-                        asked.path("branches").spliterator(), false)
+                        request.path("branches").spliterator(), false)
                 .map(this::done)
                 .toList();
         byte[] body = MAPPER.writeValueAsString(Map.of("results", results)).getBytes(StandardCharsets.UTF_8);
@@ -186,8 +186,8 @@ class BacklogBenchmark {
         return Map.of("transaction", transaction, "branch", name, "result", "done");
     }
 
-    private static void say(SmallNode node) throws Exception {
-        System.out.printf("unfinished: %,d%n", node.measured(UNFINISHED));
+    private static void print(SmallNode node) throws Exception {
+        System.out.printf("unfinished: %,d%n", node.metricSum(UNFINISHED));
         node.get("/actuator/health/readiness").body().lines().forEach(System.out::println);
     }
 

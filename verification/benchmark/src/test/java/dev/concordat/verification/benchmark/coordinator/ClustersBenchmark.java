@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark.coordinator;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.benchmark.failover.AnsweringParticipant;
+import dev.concordat.verification.benchmark.failover.AckingParticipant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ class ClustersBenchmark {
     void oneTwoAndFourClusters(@TempDir Path data) throws IOException, InterruptedException {
         Report report = new Report("clusters");
         List<SmallNode> nodes = new ArrayList<>();
-        try (AnsweringParticipant bank = new AnsweringParticipant()) {
+        try (AckingParticipant bank = new AckingParticipant()) {
             for (int i = 0; i < 4; i++) {
                 nodes.add(SmallNode.start(data.resolve("c" + i), "-Dconcordat.cluster-id=c" + i));
             }

@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark.coordinator;
 import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.benchmark.failover.AnsweringParticipant;
+import dev.concordat.verification.benchmark.failover.AckingParticipant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +26,7 @@ class CommitBenchmark {
     void oneNodeWithC1Only(@TempDir Path data) throws IOException, InterruptedException {
         Report report = new Report("one-node-c1");
         try (SmallNode node = SmallNode.start(data);
-                AnsweringParticipant bank = new AnsweringParticipant()) {
+                AckingParticipant bank = new AckingParticipant()) {
             List<ProcessHandle> nodes = List.of(node.handle());
             List<Integer> ports = List.of(node.port());
             Throughput.measure("batched", nodes, ports, settings, settings.warmUp(), report);

@@ -71,25 +71,25 @@ class IdlePollsBenchmark {
                 status = request.call();
             } while (status == 200);
             failed.incrementAndGet();
-        } catch (InterruptedException over) {
+        } catch (InterruptedException finished) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
             failed.incrementAndGet();
         }
     }
 
-    private static void print(String what, SmallNode node) throws IOException, InterruptedException {
+    private static void print(String description, SmallNode node) throws IOException, InterruptedException {
         Thread.sleep(WARM_UP);
         Duration before = node.handle().info().totalCpuDuration().orElseThrow();
         Thread.sleep(MEASURED);
         Duration cpu = node.handle().info().totalCpuDuration().orElseThrow().minus(before);
 
-        long bytes = LIVE.matcher(Jcmd.ask(node.handle(), List.of("GC.class_histogram")))
+        long bytes = LIVE.matcher(Jcmd.run(node.handle(), List.of("GC.class_histogram")))
                 .results()
                 .mapToLong(total -> Long.parseLong(total.group(1)))
                 .sum();
         System.out.printf(
                 "%s: %.1f %% of one core, %d MB of live heap%n",
-                what, 100.0 * cpu.toMillis() / MEASURED.toMillis(), bytes >> 20);
+                description, 100.0 * cpu.toMillis() / MEASURED.toMillis(), bytes >> 20);
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.verification.benchmark.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.verification.benchmark.failover.AnsweringParticipant;
+import dev.concordat.verification.benchmark.failover.AckingParticipant;
 import dev.concordat.verification.support.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ class OverloadBenchmark {
     private static final int TIMES = 10;
 
     private final int callers = Integer.getInteger("benchmark.clients", 1_500);
-    private final int crowdSeconds = Integer.getInteger("benchmark.load", 120);
+    private final int overloadSeconds = Integer.getInteger("benchmark.load", 120);
 
     /** The kind of overload. */
     enum Kind {
@@ -40,21 +40,21 @@ class OverloadBenchmark {
     @EnumSource
     void measuresThroughputBeforeDuringAndAfterOverload(Kind kind, @TempDir Path directory)
             throws IOException, InterruptedException {
-        try (AnsweringParticipant bank = new AnsweringParticipant();
+        try (AckingParticipant bank = new AckingParticipant();
                 SmallNode node = start(kind, directory)) {
             register(bank, node);
-            List<Crowd.Callers> usual = usual(kind);
-            phase(kind + ".warm", node, usual, SIDE_SECONDS);
+            List<OverloadRun.Callers> baseline = baseline(kind);
+            phase(kind + ".warm", node, baseline, SIDE_SECONDS);
             // A machine's speed varies within minutes, so the overload is compared with the phases before and after it.
-            double capacity = phase(kind + ".before", node, usual, SIDE_SECONDS);
-            List<Crowd.Callers> crowd = crowd(kind, capacity);
-            phase(kind + ".crowd", node, crowd, crowdSeconds);
-            phase(kind + ".after", node, usual, 5);
-            phase(kind + ".later", node, usual, SIDE_SECONDS);
+            double capacity = phase(kind + ".before", node, baseline, SIDE_SECONDS);
+            List<OverloadRun.Callers> overload = overload(kind, capacity);
+            phase(kind + ".crowd", node, overload, overloadSeconds);
+            phase(kind + ".after", node, baseline, 5);
+            phase(kind + ".later", node, baseline, SIDE_SECONDS);
             assertThat(node.output()).doesNotContain("OutOfMemoryError", "Memory is low");
             System.out.println(
-                    Profile.of("a commit in the crowd " + kind, Map.of("node", node.handle()), () -> Crowd.run(
-                                    node.port(), crowd, SIDE_SECONDS)
+                    Profile.of("a commit in the crowd " + kind, Map.of("node", node.handle()), () -> OverloadRun.run(
+                                    node.port(), overload, SIDE_SECONDS)
                             .committed()));
         }
     }
@@ -67,36 +67,36 @@ class OverloadBenchmark {
     /**
      * Without a registered participant, undelivered decisions fill the heap and new work is rejected for that reason.
      */
-    private static void register(AnsweringParticipant bank, SmallNode node) throws IOException, InterruptedException {
+    private static void register(AckingParticipant bank, SmallNode node) throws IOException, InterruptedException {
         node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
     }
 
-    private static List<Crowd.Callers> usual(Kind kind) {
-        return List.of(kind == Kind.TENFOLD ? Crowd.patient(USUAL / GROUP, GROUP) : Crowd.patient(USUAL, 1));
+    private static List<OverloadRun.Callers> baseline(Kind kind) {
+        return List.of(kind == Kind.TENFOLD ? OverloadRun.withBackoff(USUAL / GROUP, GROUP) : OverloadRun.withBackoff(USUAL, 1));
     }
 
-    private List<Crowd.Callers> crowd(Kind kind, double capacity) {
+    private List<OverloadRun.Callers> overload(Kind kind, double capacity) {
         return switch (kind) {
-            case PATIENT -> List.of(Crowd.patient(callers, 1));
-            case IMPATIENT -> List.of(Crowd.patient(USUAL, 1), Crowd.impatient(callers - USUAL));
-            case TENFOLD -> List.of(Crowd.byTheClock(callers, TIMES * capacity));
+            case PATIENT -> List.of(OverloadRun.withBackoff(callers, 1));
+            case IMPATIENT -> List.of(OverloadRun.withBackoff(USUAL, 1), OverloadRun.withoutBackoff(callers - USUAL));
+            case TENFOLD -> List.of(OverloadRun.atFixedRate(callers, TIMES * capacity));
         };
     }
 
     /** Returns the commits per second. */
-    private double phase(String name, SmallNode node, List<Crowd.Callers> who, int seconds)
+    private double phase(String name, SmallNode node, List<OverloadRun.Callers> clients, int seconds)
             throws InterruptedException {
-        Crowd crowd = Crowd.run(node.port(), who, seconds);
-        double rate = crowd.committed() / crowd.seconds();
+        OverloadRun overload = OverloadRun.run(node.port(), clients, seconds);
+        double rate = overload.committed() / overload.seconds();
         System.out.printf(
                 "%s: %.0f commits/s; p50 %.0f ms, p99 %.0f ms, of the patient ones %.0f ms; refused %d, failed %d%n",
                 name,
                 rate,
-                crowd.millisOfAll(0.5),
-                crowd.millisOfAll(0.99),
-                crowd.millisOfPatient(0.99),
-                crowd.refused(),
-                crowd.failed());
+                overload.latencyMillis(0.5),
+                overload.latencyMillis(0.99),
+                overload.backoffLatencyMillis(0.99),
+                overload.refused(),
+                overload.failed());
         return rate;
     }
 }

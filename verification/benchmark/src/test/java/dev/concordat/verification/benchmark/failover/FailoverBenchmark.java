@@ -79,7 +79,7 @@ class FailoverBenchmark {
 
     private boolean measure(StackPlan plan, String address, String token, Measurement measurement) throws Exception {
         try (FailoverCluster cluster = new FailoverCluster(plan, token);
-                AnsweringParticipant participant = new AnsweringParticipant(address)) {
+                AckingParticipant participant = new AckingParticipant(address)) {
             cluster.start();
             CommitCheck evidence = new CommitCheck(new CoordinatorClient(new CoordinatorSettings(
                     cluster.urls(), token, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(5))));

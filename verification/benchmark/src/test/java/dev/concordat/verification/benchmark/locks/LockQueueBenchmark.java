@@ -6,7 +6,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
-import dev.concordat.verification.support.KeptConnection;
+import dev.concordat.verification.support.KeepAliveConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -71,7 +71,7 @@ class LockQueueBenchmark {
 
     private static List<Long> commitUntil(int port, CompletableFuture<?> end) throws IOException {
         List<Long> nanos = new ArrayList<>();
-        try (KeptConnection connection = new KeptConnection(port)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
             while (!end.isDone()) {
                 long start = System.nanoTime();
                 assertThat(connection.post(newTransaction() + "/commit", COMMIT))
@@ -84,7 +84,7 @@ class LockQueueBenchmark {
     }
 
     private int lock(int port, String names) {
-        try (KeptConnection connection = new KeptConnection(port)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
             return connection.send(
                     "PUT",
                     newTransaction() + "/locks",

@@ -19,7 +19,7 @@ public final class FaultControl {
     public static final int EIO = 5;
 
     /** Not an error: the flush is skipped. */
-    private static final int PRETENDED = -1;
+    private static final int SKIP_FLUSH = -1;
 
     private static final int OFFSET = 0;
     private static final int RATE = 8;
@@ -59,7 +59,7 @@ public final class FaultControl {
     }
 
     /** Shifts the wall clock by the offset and sets its rate, in thousandths of the normal rate. */
-    public synchronized void clock(int offsetSeconds, int rateThousandths) {
+    public synchronized void setClock(int offsetSeconds, int rateThousandths) {
         memory.putLong(SINCE, System.currentTimeMillis() * 1_000_000);
         memory.putLong(RATE, (rateThousandths - 1_000) * 1_000L);
         memory.putLong(OFFSET, offsetSeconds * 1_000_000_000L);
@@ -76,13 +76,13 @@ public final class FaultControl {
     }
 
     /** Makes every flush succeed immediately without flushing. */
-    public synchronized void pretendFlush() {
-        memory.putLong(FLUSH_ERROR, PRETENDED);
+    public synchronized void skipFlush() {
+        memory.putLong(FLUSH_ERROR, SKIP_FLUSH);
     }
 
     /** Removes all faults. */
     public synchronized void heal() {
-        clock(0, 1_000);
+        setClock(0, 1_000);
         slowFlush(0);
         failFlush(0);
         memory.putLong(WRITE_ERROR, 0);

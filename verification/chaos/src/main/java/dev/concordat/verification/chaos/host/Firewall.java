@@ -22,8 +22,8 @@ public final class Firewall {
     }
 
     /** Sets the rules of a fault, replacing its previous ones. */
-    public synchronized void put(String fault, List<PacketRule> wanted) {
-        rules.put(fault, List.copyOf(wanted));
+    public synchronized void put(String fault, List<PacketRule> faultRules) {
+        rules.put(fault, List.copyOf(faultRules));
         load();
     }
 
@@ -44,9 +44,9 @@ public final class Firewall {
         for (Host host : hosts) {
             String table = table(host, all);
             if (!table.equals(loaded.getOrDefault(host.name(), table(host, List.of())))) {
-                List<String> words = new ArrayList<>(host.prefix());
-                words.add("iptables-restore");
-                Shell.feed(table, words);
+                List<String> command = new ArrayList<>(host.prefix());
+                command.add("iptables-restore");
+                Shell.runWithInput(table, command);
                 loaded.put(host.name(), table);
             }
         }
@@ -62,7 +62,7 @@ public final class Firewall {
 
     private static Stream<String> lines(Host host, PacketRule rule) {
         return switch (rule) {
-            case PacketRule.Drop drop -> line(host, drop.from(), drop.to(), chance(drop.percent()) + "-j DROP");
+            case PacketRule.Drop drop -> line(host, drop.from(), drop.to(), probabilityMatch(drop.percent()) + "-j DROP");
             case PacketRule.Reject reject ->
                 line(host, reject.from(), reject.to(), "-p tcp -j REJECT --reject-with tcp-reset");
             case PacketRule.Queue queue ->
@@ -72,16 +72,16 @@ public final class Firewall {
         };
     }
 
-    private static Stream<String> line(Host host, Host from, Host to, String rest) {
+    private static Stream<String> line(Host host, Host from, Host to, String action) {
         if (to.equals(host)) {
-            return Stream.of("-A INPUT -s %s %s".formatted(from.address(), rest));
+            return Stream.of("-A INPUT -s %s %s".formatted(from.address(), action));
         }
-        return to.isOutside() && from.equals(host)
-                ? Stream.of("-A OUTPUT -d %s %s".formatted(to.address(), rest))
+        return to.isHostMachine() && from.equals(host)
+                ? Stream.of("-A OUTPUT -d %s %s".formatted(to.address(), action))
                 : Stream.of();
     }
 
-    private static String chance(int percent) {
+    private static String probabilityMatch(int percent) {
         return percent >= 100 ? "" : "-m statistic --mode random --probability %d.%02d ".formatted(0, percent);
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 public record Host(String name, String address, String namespace) {
 
     /** Whether this host is the machine itself. */
-    public boolean isOutside() {
+    public boolean isHostMachine() {
         return namespace.isEmpty();
     }
 
@@ -20,7 +20,7 @@ public record Host(String name, String address, String namespace) {
      * Returns the prefix that runs a command on this host. The command keeps the process id and sees the same mounts.
      */
     public List<String> prefix() {
-        return isOutside() ? List.of() : List.of("nsenter", "--net=/run/netns/" + namespace);
+        return isHostMachine() ? List.of() : List.of("nsenter", "--net=/run/netns/" + namespace);
     }
 
     @Override

@@ -16,7 +16,7 @@ public final class LoopDisk {
     private final Tools tools;
     private final Path image;
     private final Path mount;
-    private @Nullable Process frozen;
+    private @Nullable Process freezeProcess;
 
     private LoopDisk(Tools tools, Path image, Path mount) {
         this.tools = tools;
@@ -24,8 +24,8 @@ public final class LoopDisk {
         this.mount = mount;
     }
 
-    /** Creates and mounts a new disk. The {@link Guard} unmounts it. */
-    public static LoopDisk make(Tools tools, Path image, Path mount, int megabytes, Guard guard) {
+    /** Creates and mounts a new disk. The {@link CleanupGuard} unmounts it. */
+    public static LoopDisk create(Tools tools, Path image, Path mount, int megabytes, CleanupGuard cleanupGuard) {
         LoopDisk disk = new LoopDisk(tools, image, mount);
         try {
             Files.createDirectories(mount);
@@ -34,7 +34,7 @@ public final class LoopDisk {
         }
         Shell.run("truncate", "-s", megabytes + "M", image.toString());
         disk.format();
-        guard.atEnd("! mountpoint -q %s || umount %s".formatted(mount, mount));
+        cleanupGuard.onExit("! mountpoint -q %s || umount %s".formatted(mount, mount));
         disk.mount();
         return disk;
     }
@@ -61,9 +61,9 @@ public final class LoopDisk {
     }
 
     private void unmount() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (!Shell.succeeds("umount", mount.toString())) {
-            if (System.nanoTime() > end) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        while (!Shell.tryRun("umount", mount.toString())) {
+            if (System.nanoTime() > deadline) {
                 throw new IllegalStateException("somebody uses " + mount + ": "
                         + Shell.run(
                                 "sh",
@@ -88,8 +88,8 @@ public final class LoopDisk {
     /** Fills all free space. */
     public void fill() {
         Path filler = mount.resolve(FILLER);
-        for (long size = room(); size >= BLOCK; size /= 2) {
-            Shell.succeeds(
+        for (long size = freeSpace(); size >= BLOCK; size /= 2) {
+            Shell.tryRun(
                     "sh",
                     "-c",
                     "fallocate -o $(stat -c %%s %s 2>/dev/null || echo 0) -l %d %s".formatted(filler, size, filler));
@@ -97,7 +97,7 @@ public final class LoopDisk {
     }
 
     /** Frees the space that {@link #fill} took. */
-    public void empty() {
+    public void removeFiller() {
         try {
             Files.deleteIfExists(mount.resolve(FILLER));
         } catch (IOException e) {
@@ -111,7 +111,7 @@ public final class LoopDisk {
         String script =
                 "trap '' INT TERM HUP; fsfreeze -f %s; timeout %d cat; fsfreeze -u %s".formatted(mount, seconds, mount);
         try {
-            frozen = new ProcessBuilder("setsid", "sh", "-c", script)
+            freezeProcess = new ProcessBuilder("setsid", "sh", "-c", script)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
@@ -122,13 +122,13 @@ public final class LoopDisk {
 
     /** Ends a freeze, if there is one. */
     public synchronized void thaw() {
-        if (frozen == null) {
+        if (freezeProcess == null) {
             return;
         }
         try {
-            frozen.getOutputStream().close();
-            frozen.waitFor(10, TimeUnit.SECONDS);
-            frozen = null;
+            freezeProcess.getOutputStream().close();
+            freezeProcess.waitFor(10, TimeUnit.SECONDS);
+            freezeProcess = null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -136,7 +136,7 @@ public final class LoopDisk {
         }
     }
 
-    private long room() {
+    private long freeSpace() {
         return mount.toFile().getUsableSpace();
     }
 }

@@ -5,28 +5,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A private network for one run, with hosts on one bridge. The {@link Guard} removes it. */
+/** A private network for one run, with hosts on one bridge. The {@link CleanupGuard} removes it. */
 public final class Network {
 
-    private static final int OUTSIDE = 254;
+    private static final int HOST_MACHINE_OCTET = 254;
 
     private final Map<String, Host> hosts = new TreeMap<>();
-    private final Host outside;
+    private final Host hostMachine;
     private final String network;
 
-    private Network(String id, int subnet, List<String> names, Guard guard) {
+    private Network(String id, int subnet, List<String> names, CleanupGuard cleanupGuard) {
         String base = "10." + subnet + ".0.";
         String bridge = id + "br";
         this.network = base + "0/24";
-        this.outside = new Host("client", base + OUTSIDE, "");
-        guard.atEnd("[ ! -e /sys/class/net/%s ] || ip link del %s".formatted(bridge, bridge));
+        this.hostMachine = new Host("client", base + HOST_MACHINE_OCTET, "");
+        cleanupGuard.onExit("[ ! -e /sys/class/net/%s ] || ip link del %s".formatted(bridge, bridge));
         Shell.run("ip", "link", "add", bridge, "type", "bridge");
         Shell.run("ip", "link", "set", bridge, "up");
-        Shell.run("ip", "addr", "add", outside.address() + "/24", "dev", bridge);
+        Shell.run("ip", "addr", "add", hostMachine.address() + "/24", "dev", bridge);
         for (String name : names) {
             Host host = new Host(name, base + (hosts.size() + 1), id + "-" + name);
             hosts.put(name, host);
-            make(host, id + "v" + hosts.size(), bridge, guard);
+            createHost(host, id + "v" + hosts.size(), bridge, cleanupGuard);
         }
     }
 
@@ -35,13 +35,13 @@ public final class Network {
      *
      * @param id the run's short name, which prefixes all created resources
      */
-    public static Network of(String id, List<String> names, Guard guard) {
-        return new Network(id, freeSubnet(), names, guard);
+    public static Network of(String id, List<String> names, CleanupGuard cleanupGuard) {
+        return new Network(id, freeSubnet(), names, cleanupGuard);
     }
 
     /** Returns the named host; {@code client} is this machine. */
     public Host host(String name) {
-        Host host = name.equals(outside.name()) ? outside : hosts.get(name);
+        Host host = name.equals(hostMachine.name()) ? hostMachine : hosts.get(name);
         if (host == null) {
             throw new IllegalArgumentException("no host " + name + " among " + hosts.keySet());
         }
@@ -49,13 +49,13 @@ public final class Network {
     }
 
     /** Returns all hosts except this machine. */
-    public List<Host> inside() {
+    public List<Host> namespacedHosts() {
         return List.copyOf(hosts.values());
     }
 
     /** Returns this machine as seen from the other hosts. */
-    public Host outside() {
-        return outside;
+    public Host hostMachine() {
+        return hostMachine;
     }
 
     /** Returns the subnet in CIDR notation. */
@@ -65,14 +65,14 @@ public final class Network {
 
     /** Breaks the TCP connections between two hosts. */
     public void resetConnections(Host host, Host peer) {
-        List<String> words = new ArrayList<>(host.prefix());
-        words.addAll(List.of("ss", "-K", "-t", "dst", peer.address()));
-        Shell.feed("", words);
+        List<String> command = new ArrayList<>(host.prefix());
+        command.addAll(List.of("ss", "-K", "-t", "dst", peer.address()));
+        Shell.runWithInput("", command);
     }
 
-    private static void make(Host host, String link, String bridge, Guard guard) {
+    private static void createHost(Host host, String link, String bridge, CleanupGuard cleanupGuard) {
         String name = host.namespace();
-        guard.atEnd("[ ! -e /run/netns/%s ] || ip netns del %s".formatted(name, name));
+        cleanupGuard.onExit("[ ! -e /run/netns/%s ] || ip netns del %s".formatted(name, name));
         Shell.run("ip", "netns", "add", name);
         Shell.run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", name);
         Shell.run("ip", "link", "set", link, "master", bridge, "up");

@@ -27,16 +27,16 @@ public final class RunDirectory {
     }
 
     /** Cleans up after dead runs and creates a new directory. */
-    public static RunDirectory make() {
+    public static RunDirectory create() {
         try {
-            for (Path old : old()) {
-                if (ownerIsGone(old)) {
+            for (Path old : existingRuns()) {
+                if (isOrphaned(old)) {
                     clean(old);
                 }
             }
             String id = "cc" + Long.toString(ProcessHandle.current().pid() % 46_656, 36);
             Path path = Files.createDirectory(PARENT.resolve(PREFIX + id));
-            Files.writeString(path.resolve(OWNER), self(ProcessHandle.current()));
+            Files.writeString(path.resolve(OWNER), identityOf(ProcessHandle.current()));
             return new RunDirectory(id, path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -52,24 +52,24 @@ public final class RunDirectory {
         return path;
     }
 
-    private static List<Path> old() throws IOException {
+    private static List<Path> existingRuns() throws IOException {
         try (Stream<Path> all = Files.list(PARENT)) {
             return all.filter(path -> path.getFileName().toString().startsWith(PREFIX))
                     .toList();
         }
     }
 
-    private static boolean ownerIsGone(Path directory) throws IOException {
+    private static boolean isOrphaned(Path directory) throws IOException {
         Path file = directory.resolve(OWNER);
         if (!Files.exists(file)) {
             return true;
         }
         String owner = Files.readString(file);
         Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(owner.substring(0, owner.indexOf(' '))));
-        return process.isEmpty() || !self(process.get()).equals(owner);
+        return process.isEmpty() || !identityOf(process.get()).equals(owner);
     }
 
-    private static String self(ProcessHandle process) {
+    private static String identityOf(ProcessHandle process) {
         return process.pid() + " "
                 + process.info().startInstant().map(Object::toString).orElse("");
     }

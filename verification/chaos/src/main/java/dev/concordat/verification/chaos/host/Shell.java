@@ -18,50 +18,50 @@ public final class Shell {
      *
      * @throws IllegalStateException if it fails or times out; the message contains its output
      */
-    public static String run(String... words) {
-        return feed("", List.of(words));
+    public static String run(String... command) {
+        return runWithInput("", List.of(command));
     }
 
     /** Like {@link #run}, with the given standard input. */
-    static String feed(String input, List<String> words) {
-        Process process = start(words);
+    static String runWithInput(String input, List<String> command) {
+        Process process = start(command);
         try {
             process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().close();
-            Thread.ofVirtual().start(() -> endAfterLimit(process));
+            Thread.ofVirtual().start(() -> killAfterTimeout(process));
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
                 throw new IllegalStateException(
-                        "%s ended with %d: %s".formatted(String.join(" ", words), process.exitValue(), output.strip()));
+                        "%s ended with %d: %s".formatted(String.join(" ", command), process.exitValue(), output.strip()));
             }
             return output;
         } catch (IOException e) {
-            throw new UncheckedIOException(String.join(" ", words), e);
+            throw new UncheckedIOException(String.join(" ", command), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted during " + String.join(" ", words), e);
+            throw new IllegalStateException("interrupted during " + String.join(" ", command), e);
         }
     }
 
     /** Whether a command succeeds. */
-    static boolean succeeds(String... words) {
+    static boolean tryRun(String... command) {
         try {
-            run(words);
+            run(command);
             return true;
         } catch (IllegalStateException failed) {
             return false;
         }
     }
 
-    private static Process start(List<String> words) {
+    private static Process start(List<String> command) {
         try {
-            return new ProcessBuilder(words).redirectErrorStream(true).start();
+            return new ProcessBuilder(command).redirectErrorStream(true).start();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot run " + words.getFirst(), e);
+            throw new UncheckedIOException("cannot run " + command.getFirst(), e);
         }
     }
 
-    private static void endAfterLimit(Process process) {
+    private static void killAfterTimeout(Process process) {
         try {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();

@@ -23,21 +23,21 @@ public final class Tools {
         if (!System.getProperty("user.name").equals("root")) {
             missing.add("Hosts, disks and their faults are made by root only.");
         }
-        need(missing, "ip", "iproute2");
-        need(missing, "ss", "iproute2");
-        need(missing, "iptables-restore", "iptables");
-        need(missing, "nsenter", "util-linux");
-        need(missing, "fsfreeze", "util-linux");
-        need(missing, "mkfs.ext4", "e2fsprogs");
-        need(missing, "gcc", "gcc libc6-dev");
+        checkInstalled(missing, "ip", "iproute2");
+        checkInstalled(missing, "ss", "iproute2");
+        checkInstalled(missing, "iptables-restore", "iptables");
+        checkInstalled(missing, "nsenter", "util-linux");
+        checkInstalled(missing, "fsfreeze", "util-linux");
+        checkInstalled(missing, "mkfs.ext4", "e2fsprogs");
+        checkInstalled(missing, "gcc", "gcc libc6-dev");
         if (!Files.exists(Path.of("/usr/include/libnetfilter_queue/libnetfilter_queue.h"))) {
             missing.add("libnetfilter_queue is not there: apt-get install libnetfilter-queue-dev");
         }
         return missing;
     }
 
-    private static void need(List<String> missing, String tool, String packages) {
-        if (!Shell.succeeds("sh", "-c", "command -v " + tool)) {
+    private static void checkInstalled(List<String> missing, String tool, String packages) {
+        if (!Shell.tryRun("sh", "-c", "command -v " + tool)) {
             missing.add(tool + " is not there: apt-get install " + packages);
         }
     }
@@ -77,11 +77,11 @@ public final class Tools {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> words = new ArrayList<>(List.of("gcc", "-O2", "-Wall", file.toString()));
+        List<String> command = new ArrayList<>(List.of("gcc", "-O2", "-Wall", file.toString()));
         for (int i = 0; i < options.length; i++) {
             boolean output = i > 0 && options[i - 1].equals("-o");
-            words.add(output ? directory.resolve(options[i]).toString() : options[i]);
+            command.add(output ? directory.resolve(options[i]).toString() : options[i]);
         }
-        Shell.feed("", words);
+        Shell.runWithInput("", command);
     }
 }

@@ -5,36 +5,36 @@ import java.time.Duration;
 /** Measures the longest time without a final response while clients were sending requests. Thread-safe. */
 public final class Availability {
 
-    private long last = System.nanoTime();
-    private long worst;
-    private boolean asking;
+    private long lastResponse = System.nanoTime();
+    private long longestGap;
+    private boolean active;
 
     /** Records that clients have started sending requests. */
     public synchronized void begin() {
-        last = System.nanoTime();
-        asking = true;
+        lastResponse = System.nanoTime();
+        active = true;
     }
 
     /** Records that a client received a final response. */
-    public synchronized void answered() {
+    public synchronized void recordResponse() {
         measure();
-        last = System.nanoTime();
+        lastResponse = System.nanoTime();
     }
 
     /** Records that clients have stopped sending requests. */
     public synchronized void end() {
         measure();
-        asking = false;
+        active = false;
     }
 
     /** Returns the longest gap so far. */
-    public synchronized Duration worst() {
-        return Duration.ofNanos(worst);
+    public synchronized Duration longestGap() {
+        return Duration.ofNanos(longestGap);
     }
 
     private void measure() {
-        if (asking) {
-            worst = Math.max(worst, System.nanoTime() - last);
+        if (active) {
+            longestGap = Math.max(longestGap, System.nanoTime() - lastResponse);
         }
     }
 }

@@ -18,36 +18,36 @@ public final class BankCheck {
      * Returns one sentence per violation.
      *
      * @param initial the balances before the first transfer, in cents
-     * @param read the balances afterwards
+     * @param actual the balances afterwards
      */
-    public static List<String> of(Map<String, Long> initial, Collection<Transfer> transfers, Map<String, Long> read) {
-        List<String> wrong = new ArrayList<>();
+    public static List<String> of(Map<String, Long> initial, Collection<Transfer> transfers, Map<String, Long> actual) {
+        List<String> violations = new ArrayList<>();
         long before = total(initial);
-        long after = total(read);
+        long after = total(actual);
         if (before != after) {
-            wrong.add("the accounts hold %d cents, not %d".formatted(after, before));
+            violations.add("the accounts hold %d cents, not %d".formatted(after, before));
         }
-        Map<String, Long> least = new TreeMap<>(initial);
-        Map<String, Long> most = new TreeMap<>(initial);
+        Map<String, Long> lowerLimits = new TreeMap<>(initial);
+        Map<String, Long> upperLimits = new TreeMap<>(initial);
         for (Transfer transfer : transfers) {
-            if (transfer.fate() != Transfer.Fate.NOT_MOVED) {
-                least.merge(transfer.from(), -transfer.cents(), Long::sum);
-                most.merge(transfer.to(), transfer.cents(), Long::sum);
+            if (transfer.outcome() != Transfer.Outcome.NOT_MOVED) {
+                lowerLimits.merge(transfer.from(), -transfer.cents(), Long::sum);
+                upperLimits.merge(transfer.to(), transfer.cents(), Long::sum);
             }
-            if (transfer.fate() == Transfer.Fate.MOVED) {
-                most.merge(transfer.from(), -transfer.cents(), Long::sum);
-                least.merge(transfer.to(), transfer.cents(), Long::sum);
+            if (transfer.outcome() == Transfer.Outcome.MOVED) {
+                upperLimits.merge(transfer.from(), -transfer.cents(), Long::sum);
+                lowerLimits.merge(transfer.to(), transfer.cents(), Long::sum);
             }
         }
-        for (Map.Entry<String, Long> account : least.entrySet()) {
-            Long balance = read.get(account.getKey());
-            long highest = most.getOrDefault(account.getKey(), 0L);
+        for (Map.Entry<String, Long> account : lowerLimits.entrySet()) {
+            Long balance = actual.get(account.getKey());
+            long highest = upperLimits.getOrDefault(account.getKey(), 0L);
             if (balance == null || balance < 0 || balance < account.getValue() || balance > highest) {
-                wrong.add("%s holds %d cents, and by the answers %d to %d"
+                violations.add("%s holds %d cents, and by the answers %d to %d"
                         .formatted(account.getKey(), balance, account.getValue(), highest));
             }
         }
-        return wrong;
+        return violations;
     }
 
     private static long total(Map<String, Long> balances) {

@@ -21,8 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class CoordinatorClient {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final JsonMapper json = new JsonMapper();
     private final HttpClient http = HttpClient.newBuilder()
@@ -64,45 +64,45 @@ public final class CoordinatorClient {
     public @Nullable String begin(String client, String node) {
         long invoked = history.now();
         history.invoke(client, "new", "BEGIN", node);
-        Answer answer = send(node, "POST", "/v1/transactions", "{\"timeout\":\"" + TIMEOUT + "\"}");
-        String id = answer.body().path("transaction").asString("");
-        Seen seen = Meaning.of(Operation.BEGIN, answer.status(), answer.slug(), answer.body());
-        if (seen != Seen.ACTIVE || id.isEmpty()) {
-            history.note(History.outcome(seen), Map.of("what", "BEGIN", "where", node, "detail", answer.toString()));
+        Response response = send(node, "POST", "/v1/transactions", "{\"timeout\":\"" + TIMEOUT + "\"}");
+        String id = response.body().path("transaction").asString("");
+        ObservedResult result = ResponseClassifier.classify(Operation.BEGIN, response.status(), response.slug(), response.body());
+        if (result != ObservedResult.ACTIVE || id.isEmpty()) {
+            history.recordEvent(History.outcome(result), Map.of("what", "BEGIN", "where", node, "detail", response.toString()));
             return null;
         }
         history.observe(
-                new Observation(id, Operation.BEGIN, node, invoked, history.now(), Seen.ACTIVE, answer.toString()));
+                new Observation(id, Operation.BEGIN, node, invoked, history.now(), ObservedResult.ACTIVE, response.toString()));
         return id;
     }
 
-    /** Enlists a branch. Returns {@link Seen#ACTIVE} if it is known to be enlisted. */
-    public Seen enlist(String client, String node, String transaction, String branch) {
+    /** Enlists a branch. Returns {@link ObservedResult#ACTIVE} if it is known to be enlisted. */
+    public ObservedResult enlist(String client, String node, String transaction, String branch) {
         history.invoke(client, transaction, Operation.ENLIST.name(), node);
         long invoked = history.now();
-        Answer answer = send(node, "POST", "/v1/transactions/" + transaction + "/branches", branch);
-        return noted(transaction, Operation.ENLIST, node, invoked, answer);
+        Response response = send(node, "POST", "/v1/transactions/" + transaction + "/branches", branch);
+        return recordResponse(transaction, Operation.ENLIST, node, invoked, response);
     }
 
-    public Seen commit(String client, String node, String transaction, String body) {
+    public ObservedResult commit(String client, String node, String transaction, String body) {
         return decide(client, node, transaction, Operation.COMMIT, body);
     }
 
-    public Seen abort(String client, String node, String transaction, String body) {
+    public ObservedResult abort(String client, String node, String transaction, String body) {
         return decide(client, node, transaction, Operation.ABORT, body);
     }
 
-    public Seen get(String client, String node, String transaction) {
+    public ObservedResult get(String client, String node, String transaction) {
         history.invoke(client, transaction, Operation.GET.name(), node);
         long invoked = history.now();
-        Answer answer = send(node, "GET", "/v1/transactions/" + transaction, "");
-        return noted(transaction, Operation.GET, node, invoked, answer);
+        Response response = send(node, "GET", "/v1/transactions/" + transaction, "");
+        return recordResponse(transaction, Operation.GET, node, invoked, response);
     }
 
     /** Returns the JSON at any path, or an empty object if there is no usable response. */
-    public JsonNode page(String node, String path) {
-        Answer answer = send(node, "GET", path, "");
-        return answer.status() == 200 ? answer.body() : json.createObjectNode();
+    public JsonNode getJson(String node, String path) {
+        Response response = send(node, "GET", path, "");
+        return response.status() == 200 ? response.body() : json.createObjectNode();
     }
 
     /** Resolves a branch as an operator. The response is ignored, so the caller must check the effect. */
@@ -120,23 +120,23 @@ public final class CoordinatorClient {
     }
 
     /** Returns the leader as reported by the node, or null. */
-    public @Nullable String leaderSeenBy(String node) {
-        JsonNode leader = send(node, "GET", "/v1/cluster", "", LOOK).body().path("leader");
+    public @Nullable String leaderReportedBy(String node) {
+        JsonNode leader = send(node, "GET", "/v1/cluster", "", STATUS_TIMEOUT).body().path("leader");
         return leader.isString() ? leader.stringValue() : null;
     }
 
-    private Seen decide(String client, String node, String transaction, Operation operation, String body) {
+    private ObservedResult decide(String client, String node, String transaction, Operation operation, String body) {
         history.invoke(client, transaction, operation.name(), node);
         long invoked = history.now();
         String verb = operation == Operation.COMMIT ? "/commit" : "/abort";
-        Answer answer = send(node, "POST", "/v1/transactions/" + transaction + verb, body);
-        return noted(transaction, operation, node, invoked, answer);
+        Response response = send(node, "POST", "/v1/transactions/" + transaction + verb, body);
+        return recordResponse(transaction, operation, node, invoked, response);
     }
 
-    private Seen noted(String transaction, Operation operation, String node, long invoked, Answer answer) {
-        Seen seen = Meaning.of(operation, answer.status(), answer.slug(), answer.body());
-        history.observe(new Observation(transaction, operation, node, invoked, history.now(), seen, answer.toString()));
-        return seen;
+    private ObservedResult recordResponse(String transaction, Operation operation, String node, long invoked, Response response) {
+        ObservedResult result = ResponseClassifier.classify(operation, response.status(), response.slug(), response.body());
+        history.observe(new Observation(transaction, operation, node, invoked, history.now(), result, response.toString()));
+        return result;
     }
 
     /**
@@ -146,7 +146,7 @@ public final class CoordinatorClient {
      * @param body the parsed body
      * @param text the error, if there was no response
      */
-    private record Answer(int status, JsonNode body, String text) {
+    private record Response(int status, JsonNode body, String text) {
 
         String slug() {
             String type = body.path("type").asString("");
@@ -162,14 +162,14 @@ public final class CoordinatorClient {
         }
     }
 
-    private Answer send(String node, String method, String path, String body) {
-        return send(node, method, path, body, PATIENCE);
+    private Response send(String node, String method, String path, String body) {
+        return send(node, method, path, body, REQUEST_TIMEOUT);
     }
 
-    private Answer send(String node, String method, String path, String body, Duration patience) {
+    private Response send(String node, String method, String path, String body, Duration timeout) {
         URI base = nodes.getOrDefault(node, URI.create("http://" + node));
         HttpRequest request = HttpRequest.newBuilder(base.resolve(path))
-                .timeout(patience)
+                .timeout(timeout)
                 .header("Authorization", "Bearer " + token)
                 .header("Content-Type", "application/json")
                 .method(
@@ -179,13 +179,13 @@ public final class CoordinatorClient {
                                 : HttpRequest.BodyPublishers.ofString(body))
                 .build();
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return new Answer(answer.statusCode(), json.readTree(answer.body()), "");
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            return new Response(response.statusCode(), json.readTree(response.body()), "");
         } catch (IOException | JacksonException e) {
-            return new Answer(0, json.createObjectNode(), e.toString());
+            return new Response(0, json.createObjectNode(), e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Answer(0, json.createObjectNode(), "interrupted");
+            return new Response(0, json.createObjectNode(), "interrupted");
         }
     }
 }

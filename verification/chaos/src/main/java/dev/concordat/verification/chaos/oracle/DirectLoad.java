@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class DirectLoad {
 
-    private static final long PATIENCE_NANOS = 90_000_000_000L;
+    private static final long TIMEOUT_NANOS = 90_000_000_000L;
     private static final long THINK_MILLIS = 60;
 
     private final CoordinatorClient coordinators;
@@ -30,16 +30,16 @@ public final class DirectLoad {
         this.availability = availability;
     }
 
-    /** Runs the clients while {@code more} is true, and returns when no request is in flight. */
-    public void run(int clients, long seed, BooleanSupplier more) {
+    /** Runs the clients while {@code running} is true, and returns when no request is in flight. */
+    public void run(int clients, long seed, BooleanSupplier running) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < clients; i++) {
                 String client = "direct-" + i;
                 Random random = new Random(seed + i);
                 threads.execute(() -> {
-                    while (more.getAsBoolean()) {
-                        one(client, random, more);
-                        Pause.millis(THINK_MILLIS);
+                    while (running.getAsBoolean()) {
+                        runTransaction(client, random, running);
+                        Sleep.millis(THINK_MILLIS);
                     }
                 });
             }
@@ -51,73 +51,73 @@ public final class DirectLoad {
         return bodies.getOrDefault(transaction, "{}");
     }
 
-    private void one(String client, Random random, BooleanSupplier more) {
-        int lot = random.nextInt(20);
+    private void runTransaction(String client, Random random, BooleanSupplier running) {
+        int choice = random.nextInt(20);
         String node = coordinators.anyNode();
-        if (lot < 3) {
-            begun(client, node);
+        if (choice < 3) {
+            runBegunTransaction(client, node);
             return;
         }
         String transaction = newId(random);
-        boolean asked = lot < 6;
-        String body = carried(transaction, asked);
+        boolean needsVote = choice < 6;
+        String body = branchListBody(transaction, needsVote);
         bodies.put(transaction, body);
-        if (lot < 9 && lot > 6) {
-            Thread rival = Thread.ofVirtual()
+        if (choice < 9 && choice > 6) {
+            Thread concurrentAbort = Thread.ofVirtual()
                     .start(() -> coordinators.abort(client + "-rival", coordinators.anyNode(), transaction, body));
-            insist(client, node, transaction, body, more);
-            Pause.join(rival);
-        } else if (lot == 9) {
+            commitWithRetry(client, node, transaction, body, running);
+            Sleep.join(concurrentAbort);
+        } else if (choice == 9) {
             coordinators.abort(client, node, transaction, body);
-            insist(client, node, transaction, body, more);
+            commitWithRetry(client, node, transaction, body, running);
         } else {
-            insist(client, node, transaction, body, more);
+            commitWithRetry(client, node, transaction, body, running);
         }
         if (random.nextInt(3) == 0) {
             coordinators.get(client, coordinators.anyNode(), transaction);
         }
         if (random.nextInt(4) == 0) {
-            askAgain(client, random);
+            repeatEarlierRequest(client, random);
         }
     }
 
-    private void begun(String client, String node) {
+    private void runBegunTransaction(String client, String node) {
         String transaction = coordinators.begin(client, node);
         if (transaction == null) {
             return;
         }
         bodies.put(transaction, "{}");
-        ToldBranches.Key key = new ToldBranches.Key(transaction, "1");
-        stub.branches().voted(key);
-        if (coordinators.enlist(client, node, transaction, branch("1", true)) == Seen.ACTIVE) {
-            insist(client, coordinators.anyNode(), transaction, bodyOf(transaction), () -> true);
+        ReceivedOrders.Key key = new ReceivedOrders.Key(transaction, "1");
+        stub.branches().recordVote(key);
+        if (coordinators.enlist(client, node, transaction, branch("1", true)) == ObservedResult.ACTIVE) {
+            commitWithRetry(client, coordinators.anyNode(), transaction, bodyOf(transaction), () -> true);
         } else {
             coordinators.abort(client, coordinators.otherNode(node), transaction, "{}");
         }
     }
 
     /** Sends the same commit to one node after another until there is a decision. */
-    private void insist(String client, String first, String transaction, String body, BooleanSupplier more) {
-        long end = System.nanoTime() + PATIENCE_NANOS;
+    private void commitWithRetry(String client, String first, String transaction, String body, BooleanSupplier running) {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         String node = first;
-        for (long wait = 50; System.nanoTime() < end; wait = Math.min(1_000, wait * 2)) {
-            Seen seen = coordinators.commit(client, node, transaction, body);
-            if (seen.isDecision()) {
-                availability.answered();
+        for (long backoff = 50; System.nanoTime() < deadline; backoff = Math.min(1_000, backoff * 2)) {
+            ObservedResult result = coordinators.commit(client, node, transaction, body);
+            if (result.isDecision()) {
+                availability.recordResponse();
                 return;
             }
-            if (seen != Seen.UNKNOWN && seen != Seen.REFUSED) {
+            if (result != ObservedResult.UNKNOWN && result != ObservedResult.REFUSED) {
                 return;
             }
-            if (!more.getAsBoolean() && wait >= 1_000) {
+            if (!running.getAsBoolean() && backoff >= 1_000) {
                 return;
             }
-            Pause.millis(wait);
+            Sleep.millis(backoff);
             node = coordinators.otherNode(node);
         }
     }
 
-    private void askAgain(String client, Random random) {
+    private void repeatEarlierRequest(String client, Random random) {
         List<String> known = new ArrayList<>(bodies.keySet());
         if (known.isEmpty()) {
             return;
@@ -130,12 +130,12 @@ public final class DirectLoad {
         }
     }
 
-    private String carried(String transaction, boolean asked) {
-        if (!asked) {
-            stub.branches().voted(new ToldBranches.Key(transaction, "1"));
+    private String branchListBody(String transaction, boolean needsVote) {
+        if (!needsVote) {
+            stub.branches().recordVote(new ReceivedOrders.Key(transaction, "1"));
         }
-        stub.branches().voted(new ToldBranches.Key(transaction, "2"));
-        return "{\"branches\":[%s,%s]}".formatted(branch("1", !asked), branch("2", true));
+        stub.branches().recordVote(new ReceivedOrders.Key(transaction, "2"));
+        return "{\"branches\":[%s,%s]}".formatted(branch("1", !needsVote), branch("2", true));
     }
 
     private String branch(String name, boolean voted) {

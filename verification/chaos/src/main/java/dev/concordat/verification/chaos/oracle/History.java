@@ -36,8 +36,8 @@ public final class History implements AutoCloseable {
     }
 
     /** Records the start of a call, so that a call that never returns leaves a trace. */
-    public void invoke(String client, String about, String what, String where) {
-        write("invoke", Map.of("client", client, "about", about, "what", what, "where", where));
+    public void invoke(String client, String subject, String operation, String node) {
+        write("invoke", Map.of("client", client, "about", subject, "what", operation, "where", node));
     }
 
     /** Records the result of a call for a transaction. */
@@ -46,18 +46,18 @@ public final class History implements AutoCloseable {
                 .computeIfAbsent(observation.transaction(), id -> new ConcurrentLinkedQueue<>())
                 .add(observation);
         write(
-                outcome(observation.seen()),
+                outcome(observation.result()),
                 Map.of(
                         "about", observation.transaction(),
                         "what", observation.operation().name(),
                         "where", observation.node(),
                         "invoked", observation.invokedNanos(),
-                        "seen", observation.seen().name(),
+                        "seen", observation.result().name(),
                         "detail", observation.detail()));
     }
 
     /** Records any other event that may help to explain a later finding. */
-    public void note(String kind, Map<String, Object> values) {
+    public void recordEvent(String kind, Map<String, Object> values) {
         write(kind, values);
     }
 
@@ -69,7 +69,7 @@ public final class History implements AutoCloseable {
     /** Returns the observations so far, by transaction. */
     public Map<String, List<Observation>> all() {
         Map<String, List<Observation>> all = new TreeMap<>();
-        byTransaction.forEach((transaction, seen) -> all.put(transaction, List.copyOf(seen)));
+        byTransaction.forEach((transaction, observations) -> all.put(transaction, List.copyOf(observations)));
         return all;
     }
 
@@ -77,8 +77,8 @@ public final class History implements AutoCloseable {
      * Classifies a call as effective ({@code ok}), without effect ({@code fail}) or possibly effective ({@code
      * unknown}).
      */
-    static String outcome(Seen seen) {
-        return switch (seen) {
+    static String outcome(ObservedResult result) {
+        return switch (result) {
             case COMMITTED, ABORTED, ACTIVE, ABSENT, DECIDED -> "ok";
             case REFUSED, FORGOTTEN, UNEXPECTED -> "fail";
             case UNKNOWN -> "unknown";

@@ -15,21 +15,21 @@ public final class HistoryCheck {
 
     /** Returns one sentence per violation in the observations of one transaction. */
     public static List<String> of(List<Observation> observations) {
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (Observation observation : observations) {
-            if (observation.seen() == Seen.UNEXPECTED || observation.seen() == Seen.FORGOTTEN) {
-                wrong.add("an answer that should not be: " + observation);
+            if (observation.result() == ObservedResult.UNEXPECTED || observation.result() == ObservedResult.FORGOTTEN) {
+                violations.add("an answer that should not be: " + observation);
             }
         }
-        Linearization.fault(observations).ifPresent(wrong::add);
-        return wrong;
+        Linearization.findViolation(observations).ifPresent(violations::add);
+        return violations;
     }
 
     /** Returns the decision, if one was observed. */
-    public static Optional<Seen> decision(List<Observation> observations) {
+    public static Optional<ObservedResult> decision(List<Observation> observations) {
         return observations.stream()
-                .map(Observation::seen)
-                .filter(Seen::isDecision)
+                .map(Observation::result)
+                .filter(ObservedResult::isDecision)
                 .findFirst();
     }
 }

@@ -23,26 +23,26 @@ public final class HistoryFiles {
     }
 
     /** Writes {@code bank.edn} and {@code bank.jsonl}, with accounts as in Jepsen's bank workload. */
-    public static void writeBank(Path directory, List<Transfer> transfers, List<RestAudit.Read> reads)
+    public static void writeBank(Path directory, List<Transfer> transfers, List<QuiescentAudit.BalanceRead> reads)
             throws IOException {
         List<JepsenHistory.Call> calls = new ArrayList<>();
         for (Transfer each : transfers) {
             calls.add(new JepsenHistory.Call(
                     each.invokedNanos(),
                     each.returnedNanos(),
-                    type(each.fate()),
+                    type(each.outcome()),
                     "transfer",
                     value(each),
                     value(each),
                     "transfer"));
         }
-        reads.forEach(read -> calls.add(
-                new JepsenHistory.Call(read.atNanos(), read.atNanos(), "ok", "read", null, read.cents(), "databases")));
+        reads.forEach(balanceRead -> calls.add(
+                new JepsenHistory.Call(balanceRead.atNanos(), balanceRead.atNanos(), "ok", "read", null, balanceRead.cents(), "databases")));
         write(directory, "bank", calls);
     }
 
-    private static String type(Transfer.Fate fate) {
-        return switch (fate) {
+    private static String type(Transfer.Outcome outcome) {
+        return switch (outcome) {
             case MOVED -> "ok";
             case NOT_MOVED -> "fail";
             case UNKNOWN -> "info";

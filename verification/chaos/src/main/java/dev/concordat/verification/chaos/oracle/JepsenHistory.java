@@ -31,8 +31,8 @@ final class JepsenHistory {
      * @param returnedNanos the time of completion
      * @param type ok, fail or info
      * @param function the operation's name
-     * @param asked the value at invocation
-     * @param answered the value at completion
+     * @param input the value at invocation
+     * @param output the value at completion
      * @param node the node that was called
      */
     record Call(
@@ -40,8 +40,8 @@ final class JepsenHistory {
             long returnedNanos,
             String type,
             String function,
-            @Nullable Object asked,
-            @Nullable Object answered,
+            @Nullable Object input,
+            @Nullable Object output,
             String node) {}
 
     /** An EDN keyword, written as a string in JSON. */
@@ -65,15 +65,15 @@ final class JepsenHistory {
     /** Converts observations to calls, with the transaction as an independent key: {@code [id value]}. */
     static List<Call> calls(Collection<List<Observation>> byTransaction) {
         List<Call> calls = new ArrayList<>();
-        for (List<Observation> ofOne : byTransaction) {
-            for (Observation each : ofOne) {
+        for (List<Observation> observations : byTransaction) {
+            for (Observation each : observations) {
                 calls.add(new Call(
                         each.invokedNanos(),
                         each.returnedNanos(),
-                        type(each.seen()),
+                        type(each.result()),
                         each.operation().name().toLowerCase(Locale.ROOT),
                         pair(each.transaction(), null),
-                        pair(each.transaction(), shown(each.seen())),
+                        pair(each.transaction(), keywordOf(each.result())),
                         each.node()));
             }
         }
@@ -82,37 +82,37 @@ final class JepsenHistory {
 
     /** Converts calls to events in time order. */
     static List<Event> events(Collection<Call> calls) {
-        List<Moment> moments = new ArrayList<>();
+        List<Endpoint> endpoints = new ArrayList<>();
         for (Call call : calls) {
-            moments.add(new Moment(call.invokedNanos(), false, call));
-            moments.add(new Moment(call.returnedNanos(), true, call));
+            endpoints.add(new Endpoint(call.invokedNanos(), false, call));
+            endpoints.add(new Endpoint(call.returnedNanos(), true, call));
         }
         // At equal times, invocations sort before completions, so that no order between the calls is implied.
-        moments.sort(Comparator.comparingLong(Moment::time).thenComparing(Moment::isEnd));
+        endpoints.sort(Comparator.comparingLong(Endpoint::time).thenComparing(Endpoint::isEnd));
         Deque<Integer> free = new ArrayDeque<>();
         Map<Call, Deque<Integer>> running = new HashMap<>();
         int processes = 0;
         List<Event> events = new ArrayList<>();
-        for (Moment moment : moments) {
-            Call call = moment.call();
-            Deque<Integer> of = running.computeIfAbsent(call, each -> new ArrayDeque<>());
-            if (moment.isEnd()) {
-                int process = of.removeFirst();
+        for (Endpoint endpoint : endpoints) {
+            Call call = endpoint.call();
+            Deque<Integer> callProcesses = running.computeIfAbsent(call, each -> new ArrayDeque<>());
+            if (endpoint.isEnd()) {
+                int process = callProcesses.removeFirst();
                 events.add(
-                        new Event(moment.time(), call.type(), process, call.function(), call.answered(), call.node()));
+                        new Event(endpoint.time(), call.type(), process, call.function(), call.output(), call.node()));
                 if (!call.type().equals("info")) {
                     free.push(process);
                 }
             } else {
                 int process = free.isEmpty() ? processes++ : free.pop();
-                of.addLast(process);
-                events.add(new Event(moment.time(), "invoke", process, call.function(), call.asked(), call.node()));
+                callProcesses.addLast(process);
+                events.add(new Event(endpoint.time(), "invoke", process, call.function(), call.input(), call.node()));
             }
         }
         return events;
     }
 
-    private record Moment(long time, boolean isEnd, Call call) {}
+    private record Endpoint(long time, boolean isEnd, Call call) {}
 
     /** Formats the events as EDN lines. */
     static List<String> edn(List<Event> events) {
@@ -148,16 +148,16 @@ final class JepsenHistory {
         return lines;
     }
 
-    private static String type(Seen seen) {
-        return switch (seen) {
+    private static String type(ObservedResult result) {
+        return switch (result) {
             case COMMITTED, ABORTED, ACTIVE, ABSENT, DECIDED, FORGOTTEN -> "ok";
             case REFUSED -> "fail";
             case UNKNOWN, UNEXPECTED -> "info";
         };
     }
 
-    private static @Nullable Keyword shown(Seen seen) {
-        return type(seen).equals("ok") ? new Keyword(seen.name().toLowerCase(Locale.ROOT)) : null;
+    private static @Nullable Keyword keywordOf(ObservedResult result) {
+        return type(result).equals("ok") ? new Keyword(result.name().toLowerCase(Locale.ROOT)) : null;
     }
 
     private static List<@Nullable Object> pair(String key, @Nullable Object value) {

@@ -15,60 +15,60 @@ import java.util.Set;
  */
 final class Linearization {
 
-    private final List<Observation> answered;
-    private final List<Observation> unanswered;
-    private final Set<Position> hopeless = new HashSet<>();
+    private final List<Observation> completed;
+    private final List<Observation> indeterminate;
+    private final Set<Position> deadEnds = new HashSet<>();
     private Position furthest = new Position(new BitSet(), Register.ABSENT);
 
     private record Position(BitSet placed, Register state) {}
 
     private Linearization(List<Observation> calls) {
-        this.answered = calls.stream()
-                .filter(call -> isTelling(call.seen()))
+        this.completed = calls.stream()
+                .filter(call -> isInformative(call.result()))
                 .sorted(Comparator.comparingLong(Observation::invokedNanos))
                 .toList();
-        this.unanswered =
-                calls.stream().filter(call -> call.seen() == Seen.UNKNOWN).toList();
+        this.indeterminate =
+                calls.stream().filter(call -> call.result() == ObservedResult.UNKNOWN).toList();
     }
 
     /**
      * Returns why no linearization exists, or empty if one does. Rejected calls are guaranteed to have had no effect.
      */
-    static Optional<String> fault(List<Observation> calls) {
+    static Optional<String> findViolation(List<Observation> calls) {
         Linearization search = new Linearization(calls);
-        return search.isPossible(new Position(new BitSet(), Register.ABSENT))
+        return search.isLinearizable(new Position(new BitSet(), Register.ABSENT))
                 ? Optional.empty()
                 : Optional.of(search.explanation());
     }
 
-    private static boolean isTelling(Seen seen) {
-        return seen.isDecision() || seen.isUndecided() || seen == Seen.DECIDED;
+    private static boolean isInformative(ObservedResult result) {
+        return result.isDecision() || result.isUndecided() || result == ObservedResult.DECIDED;
     }
 
-    private boolean isPossible(Position from) {
-        Position here = settled(from);
-        if (here.placed().cardinality() > furthest.placed().cardinality()) {
-            furthest = here;
+    private boolean isLinearizable(Position from) {
+        Position position = placeReadOnlyCalls(from);
+        if (position.placed().cardinality() > furthest.placed().cardinality()) {
+            furthest = position;
         }
-        if (here.placed().cardinality() == answered.size()) {
+        if (position.placed().cardinality() == completed.size()) {
             return true;
         }
-        if (!hopeless.add(here)) {
+        if (!deadEnds.add(position)) {
             return false;
         }
-        return next(here).stream().anyMatch(this::isPossible);
+        return next(position).stream().anyMatch(this::isLinearizable);
     }
 
     /** Places all calls that can be next and do not change the state, because they never block another call. */
-    private Position settled(Position from) {
+    private Position placeReadOnlyCalls(Position from) {
         BitSet placed = (BitSet) from.placed().clone();
         for (boolean moved = true; moved; ) {
             moved = false;
-            long bound = bound(placed);
-            for (int i = placed.nextClearBit(0); i < answered.size(); i = placed.nextClearBit(i + 1)) {
-                Observation call = answered.get(i);
-                if (call.invokedNanos() <= bound
-                        && from.state().after(call.operation(), call.seen()).contains(from.state())) {
+            long earliestReturn = earliestReturn(placed);
+            for (int i = placed.nextClearBit(0); i < completed.size(); i = placed.nextClearBit(i + 1)) {
+                Observation call = completed.get(i);
+                if (call.invokedNanos() <= earliestReturn
+                        && from.state().after(call.operation(), call.result()).contains(from.state())) {
                     placed.set(i);
                     moved = true;
                 }
@@ -77,53 +77,53 @@ final class Linearization {
         return new Position(placed, from.state());
     }
 
-    private List<Position> next(Position here) {
+    private List<Position> next(Position position) {
         List<Position> next = new ArrayList<>();
-        long bound = bound(here.placed());
-        for (int i = here.placed().nextClearBit(0);
-                i < answered.size();
-                i = here.placed().nextClearBit(i + 1)) {
-            Observation call = answered.get(i);
-            if (call.invokedNanos() <= bound) {
-                BitSet placed = (BitSet) here.placed().clone();
+        long earliestReturn = earliestReturn(position.placed());
+        for (int i = position.placed().nextClearBit(0);
+                i < completed.size();
+                i = position.placed().nextClearBit(i + 1)) {
+            Observation call = completed.get(i);
+            if (call.invokedNanos() <= earliestReturn) {
+                BitSet placed = (BitSet) position.placed().clone();
                 placed.set(i);
-                here.state()
-                        .after(call.operation(), call.seen())
+                position.state()
+                        .after(call.operation(), call.result())
                         .forEach(state -> next.add(new Position(placed, state)));
             }
         }
         // A state is never re-entered, so the search need not track which unanswered calls it has used.
-        for (Observation call : unanswered) {
-            if (call.invokedNanos() <= bound) {
-                here.state()
-                        .after(call.operation(), Seen.UNKNOWN)
-                        .forEach(state -> next.add(new Position(here.placed(), state)));
+        for (Observation call : indeterminate) {
+            if (call.invokedNanos() <= earliestReturn) {
+                position.state()
+                        .after(call.operation(), ObservedResult.UNKNOWN)
+                        .forEach(state -> next.add(new Position(position.placed(), state)));
             }
         }
-        here.state().alone().forEach(state -> next.add(new Position(here.placed(), state)));
+        position.state().afterTimeout().forEach(state -> next.add(new Position(position.placed(), state)));
         return next;
     }
 
     /** Returns the earliest completion of an unplaced call. Only a call invoked by then can be next. */
-    private long bound(BitSet placed) {
-        long bound = Long.MAX_VALUE;
-        for (int i = placed.nextClearBit(0); i < answered.size(); i = placed.nextClearBit(i + 1)) {
-            bound = Math.min(bound, answered.get(i).returnedNanos());
+    private long earliestReturn(BitSet placed) {
+        long earliestReturn = Long.MAX_VALUE;
+        for (int i = placed.nextClearBit(0); i < completed.size(); i = placed.nextClearBit(i + 1)) {
+            earliestReturn = Math.min(earliestReturn, completed.get(i).returnedNanos());
         }
-        return bound;
+        return earliestReturn;
     }
 
     private String explanation() {
-        long bound = bound(furthest.placed());
+        long earliestReturn = earliestReturn(furthest.placed());
         List<Observation> stuck = new ArrayList<>();
         for (int i = furthest.placed().nextClearBit(0);
-                i < answered.size();
+                i < completed.size();
                 i = furthest.placed().nextClearBit(i + 1)) {
-            if (answered.get(i).invokedNanos() <= bound) {
-                stuck.add(answered.get(i));
+            if (completed.get(i).invokedNanos() <= earliestReturn) {
+                stuck.add(completed.get(i));
             }
         }
         return "no order of the calls explains the answers: %d of %d fit and leave it %s, but then comes one of %s"
-                .formatted(furthest.placed().cardinality(), answered.size(), furthest.state(), stuck);
+                .formatted(furthest.placed().cardinality(), completed.size(), furthest.state(), stuck);
     }
 }

@@ -8,7 +8,7 @@ package dev.concordat.verification.chaos.oracle;
  * @param node the coordinator that was called
  * @param invokedNanos when the request was sent, relative to the start of the history
  * @param returnedNanos when the response arrived or the client gave up
- * @param seen the meaning of the response
+ * @param result the meaning of the response
  * @param detail the status and problem slug, or the error
  */
 public record Observation(
@@ -17,11 +17,11 @@ public record Observation(
         String node,
         long invokedNanos,
         long returnedNanos,
-        Seen seen,
+        ObservedResult result,
         String detail) {
 
     /** Returns the same call with a different interpretation of its response. */
-    public Observation as(Seen other) {
+    public Observation withResult(ObservedResult other) {
         return new Observation(transaction, operation, node, invokedNanos, returnedNanos, other, detail);
     }
 }

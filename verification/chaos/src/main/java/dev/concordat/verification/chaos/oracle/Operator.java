@@ -11,9 +11,9 @@ import java.util.List;
 /** Changes the cluster's membership as an operator would, trying one node after another until the change succeeds. */
 public final class Operator {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
-    private static final Duration ATTEMPT = Duration.ofSeconds(30);
-    private static final long BETWEEN_MILLIS = 1_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_MILLIS = 1_000;
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -32,7 +32,7 @@ public final class Operator {
      *     response
      */
     public void remove(String node, List<URI> others) {
-        insist("DELETE", node, "", others);
+        sendWithRetry("DELETE", node, "", others);
     }
 
     /**
@@ -43,35 +43,35 @@ public final class Operator {
      */
     public void add(String node, String raftAddress, String url, List<URI> others) {
         String body = "{\"raftAddress\":\"%s\",\"url\":\"%s\",\"role\":\"voter\"}".formatted(raftAddress, url);
-        insist("PUT", node, body, others);
+        sendWithRetry("PUT", node, body, others);
     }
 
-    private void insist(String method, String node, String body, List<URI> others) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private void sendWithRetry(String method, String node, String body, List<URI> others) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String last = "not asked";
-        for (int i = 0; System.nanoTime() < end; i++) {
+        for (int i = 0; System.nanoTime() < deadline; i++) {
             try {
-                HttpResponse<String> answer = http.send(
+                HttpResponse<String> response = http.send(
                         request(method, others.get(i % others.size()), node, body),
                         HttpResponse.BodyHandlers.ofString());
-                if (answer.statusCode() / 100 == 2) {
+                if (response.statusCode() / 100 == 2) {
                     return;
                 }
-                last = answer.statusCode() + " " + answer.body();
+                last = response.statusCode() + " " + response.body();
             } catch (IOException e) {
                 last = e.toString();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted", e);
             }
-            Pause.millis(BETWEEN_MILLIS);
+            Sleep.millis(RETRY_MILLIS);
         }
         throw new IllegalStateException("%s of member %s was not done: %s".formatted(method, node, last));
     }
 
     private HttpRequest request(String method, URI base, String node, String body) {
         return HttpRequest.newBuilder(base.resolve("/v1/cluster/members/" + node))
-                .timeout(ATTEMPT)
+                .timeout(ATTEMPT_TIMEOUT)
                 .header("Authorization", "Bearer " + token)
                 .header("Content-Type", "application/json")
                 .method(

@@ -13,43 +13,43 @@ enum Register {
     COMMITTED,
     ABORTED;
 
-    private static final Set<Register> NOWHERE = Set.of();
+    private static final Set<Register> IMPOSSIBLE = Set.of();
 
     /**
      * Returns the possible states after a call with the given response, or none if that response is impossible in this
      * state.
      */
-    Set<Register> after(Operation operation, Seen seen) {
+    Set<Register> after(Operation operation, ObservedResult result) {
         return switch (operation) {
-            case BEGIN -> this == ABSENT ? only(seen == Seen.ACTIVE, ACTIVE) : NOWHERE;
-            case ENLIST -> only(seen == Seen.DECIDED ? isDecided() : shows(seen), this);
-            case COMMIT -> committing(seen);
-            case ABORT -> aborting(seen);
-            case GET -> only(shows(seen), this);
+            case BEGIN -> this == ABSENT ? onlyIf(result == ObservedResult.ACTIVE, ACTIVE) : IMPOSSIBLE;
+            case ENLIST -> onlyIf(result == ObservedResult.DECIDED ? isDecided() : matches(result), this);
+            case COMMIT -> afterCommit(result);
+            case ABORT -> afterAbort(result);
+            case GET -> onlyIf(matches(result), this);
         };
     }
 
     /** Returns the states reachable without a call: a begun transaction aborts at its deadline. */
-    Set<Register> alone() {
-        return only(this == ACTIVE, ABORTED);
+    Set<Register> afterTimeout() {
+        return onlyIf(this == ACTIVE, ABORTED);
     }
 
-    private Set<Register> committing(Seen seen) {
-        return switch (seen) {
-            case COMMITTED -> only(this != ABORTED, COMMITTED);
-            case ABORTED -> only(this != COMMITTED, ABORTED);
-            case ABSENT -> only(this == ABSENT, ABSENT);
+    private Set<Register> afterCommit(ObservedResult result) {
+        return switch (result) {
+            case COMMITTED -> onlyIf(this != ABORTED, COMMITTED);
+            case ABORTED -> onlyIf(this != COMMITTED, ABORTED);
+            case ABSENT -> onlyIf(this == ABSENT, ABSENT);
             case UNKNOWN -> isDecided() ? EnumSet.of(this) : EnumSet.of(COMMITTED, ABORTED);
-            default -> NOWHERE;
+            default -> IMPOSSIBLE;
         };
     }
 
-    private Set<Register> aborting(Seen seen) {
-        return switch (seen) {
-            case ABORTED -> only(this != COMMITTED, ABORTED);
-            case COMMITTED -> only(this == COMMITTED, COMMITTED);
+    private Set<Register> afterAbort(ObservedResult result) {
+        return switch (result) {
+            case ABORTED -> onlyIf(this != COMMITTED, ABORTED);
+            case COMMITTED -> onlyIf(this == COMMITTED, COMMITTED);
             case UNKNOWN -> isDecided() ? EnumSet.of(this) : EnumSet.of(ABORTED);
-            default -> NOWHERE;
+            default -> IMPOSSIBLE;
         };
     }
 
@@ -57,11 +57,11 @@ enum Register {
         return this == COMMITTED || this == ABORTED;
     }
 
-    private boolean shows(Seen seen) {
-        return name().equals(seen.name());
+    private boolean matches(ObservedResult result) {
+        return name().equals(result.name());
     }
 
-    private static Set<Register> only(boolean possible, Register next) {
-        return possible ? EnumSet.of(next) : NOWHERE;
+    private static Set<Register> onlyIf(boolean possible, Register next) {
+        return possible ? EnumSet.of(next) : IMPOSSIBLE;
     }
 }

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class StubParticipant implements AutoCloseable {
 
     private final HttpServer server;
-    private final ToldBranches branches = new ToldBranches();
+    private final ReceivedOrders branches = new ReceivedOrders();
     private final JsonMapper json = new JsonMapper();
 
     /** Starts the participant on a free port of the given address. */
@@ -32,8 +32,8 @@ public final class StubParticipant implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        for (ToldBranches.Verb verb : ToldBranches.Verb.values()) {
-            server.createContext("/stub/" + verb.name().toLowerCase(Locale.ROOT), exchange -> answer(exchange, verb));
+        for (ReceivedOrders.OrderKind orderKind : ReceivedOrders.OrderKind.values()) {
+            server.createContext("/stub/" + orderKind.name().toLowerCase(Locale.ROOT), exchange -> handle(exchange, orderKind));
         }
         server.start();
     }
@@ -44,25 +44,25 @@ public final class StubParticipant implements AutoCloseable {
                 + server.getAddress().getPort() + "/stub";
     }
 
-    public ToldBranches branches() {
+    public ReceivedOrders branches() {
         return branches;
     }
 
     /** Whether the branch will vote prepared. */
-    static boolean votesPrepared(ToldBranches.Key key) {
-        return lot(key, 12) > 1;
+    static boolean votesPrepared(ReceivedOrders.Key key) {
+        return bucket(key, 12) > 1;
     }
 
-    private void answer(HttpExchange exchange, ToldBranches.Verb verb) throws IOException {
+    private void handle(HttpExchange exchange, ReceivedOrders.OrderKind orderKind) throws IOException {
         try (exchange) {
             JsonNode request = json.readTree(exchange.getRequestBody().readAllBytes());
             List<Map<String, String>> results = new ArrayList<>();
             for (JsonNode branch : request.path("branches")) {
-                ToldBranches.Key key = new ToldBranches.Key(
+                ReceivedOrders.Key key = new ReceivedOrders.Key(
                         branch.path("transaction").asString(),
                         branch.path("branch").asString());
                 results.add(
-                        Map.of("transaction", key.transaction(), "branch", key.branch(), "result", result(key, verb)));
+                        Map.of("transaction", key.transaction(), "branch", key.branch(), "result", result(key, orderKind)));
             }
             byte[] body = json.writeValueAsString(Map.of("results", results)).getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");
@@ -71,27 +71,27 @@ public final class StubParticipant implements AutoCloseable {
         }
     }
 
-    private String result(ToldBranches.Key key, ToldBranches.Verb verb) {
-        int before = branches.told(key, verb);
-        return switch (verb) {
-            case COMMIT, ABORT -> before == 0 && lot(key, 16) == 3 ? "retry" : "done";
+    private String result(ReceivedOrders.Key key, ReceivedOrders.OrderKind orderKind) {
+        int earlierOrders = branches.recordOrder(key, orderKind);
+        return switch (orderKind) {
+            case COMMIT, ABORT -> earlierOrders == 0 && bucket(key, 16) == 3 ? "retry" : "done";
             case PREPARE -> vote(key);
         };
     }
 
-    private String vote(ToldBranches.Key key) {
-        if (branches.wasTold(key, ToldBranches.Verb.ABORT)) {
+    private String vote(ReceivedOrders.Key key) {
+        if (branches.hasReceived(key, ReceivedOrders.OrderKind.ABORT)) {
             return "refused";
         }
         if (votesPrepared(key)) {
-            branches.voted(key);
+            branches.recordVote(key);
             return "prepared";
         }
-        return lot(key, 12) == 0 ? "refused" : "read-only";
+        return bucket(key, 12) == 0 ? "refused" : "read-only";
     }
 
-    private static int lot(ToldBranches.Key key, int lots) {
-        return Math.floorMod(key.hashCode(), lots);
+    private static int bucket(ReceivedOrders.Key key, int buckets) {
+        return Math.floorMod(key.hashCode(), buckets);
     }
 
     @Override

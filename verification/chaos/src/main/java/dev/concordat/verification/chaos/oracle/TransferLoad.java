@@ -40,8 +40,8 @@ public final class TransferLoad {
     private final String run = Long.toString(System.currentTimeMillis(), 36);
     private final Map<String, String> open = new ConcurrentHashMap<>();
     private final Map<String, Accepted> accepted = new ConcurrentHashMap<>();
-    private final Map<String, Long> askedFirst = new ConcurrentHashMap<>();
-    private final Queue<Transfer> ended = new ConcurrentLinkedQueue<>();
+    private final Map<String, Long> firstSentAt = new ConcurrentHashMap<>();
+    private final Queue<Transfer> finished = new ConcurrentLinkedQueue<>();
     private final LongAdder refused = new LongAdder();
     private final LongAdder aborted = new LongAdder();
     private final LongAdder unknown = new LongAdder();
@@ -58,18 +58,18 @@ public final class TransferLoad {
         this.availability = availability;
     }
 
-    /** Runs the clients while {@code more} is true. */
-    public void run(int clients, long seed, BooleanSupplier more) {
+    /** Runs the clients while {@code running} is true. */
+    public void run(int clients, long seed, BooleanSupplier running) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < clients; i++) {
                 Random random = new Random(seed + i);
                 threads.execute(() -> {
-                    while (more.getAsBoolean()) {
+                    while (running.getAsBoolean()) {
                         String key = "%s-%d".formatted(run, number.incrementAndGet());
-                        askedFirst.put(key, history.now());
+                        firstSentAt.put(key, history.now());
                         open.put(key, Load.body(random));
-                        insist(key, more);
-                        Pause.millis(THINK_MILLIS);
+                        sendWithRetry(key, running);
+                        Sleep.millis(THINK_MILLIS);
                     }
                 });
             }
@@ -78,29 +78,29 @@ public final class TransferLoad {
 
     /** Retries all open transfers until they are final, and returns the keys of those still open after the limit. */
     public List<String> settle(Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            open.keySet().forEach(key -> threads.execute(() -> insist(key, () -> System.nanoTime() < end)));
+            open.keySet().forEach(key -> threads.execute(() -> sendWithRetry(key, () -> System.nanoTime() < deadline)));
         }
         return List.copyOf(open.keySet());
     }
 
     /** Repeats a sample of acknowledged transfers, and reports those that get a different response. */
-    public List<String> askAgain(int count, Random random) {
+    public List<String> replaySample(int count, Random random) {
         List<String> keys = new ArrayList<>(new TreeSet<>(accepted.keySet()));
-        List<String> wrong = new ArrayList<>();
+        List<String> violations = new ArrayList<>();
         for (int i = 0; i < Math.min(count, keys.size()); i++) {
             String key = keys.get(random.nextInt(keys.size()));
             accepted.computeIfPresent(key, (unused, first) -> {
-                TransferReply again = client.send(first.body(), key);
-                if (!again.equals(new TransferReply.Acknowledged(first.transaction()))) {
-                    wrong.add("transfer %s was acknowledged as %s, and asked again: %s"
-                            .formatted(key, first.transaction(), again));
+                TransferReply reply = client.send(first.body(), key);
+                if (!reply.equals(new TransferReply.Acknowledged(first.transaction()))) {
+                    violations.add("transfer %s was acknowledged as %s, and asked again: %s"
+                            .formatted(key, first.transaction(), reply));
                 }
                 return first;
             });
         }
-        return wrong;
+        return violations;
     }
 
     /** Returns the global transaction ids of the acknowledged transfers. */
@@ -121,61 +121,61 @@ public final class TransferLoad {
 
     /** Returns all transfers so far. Those without a final response get the current time as their end. */
     public List<Transfer> transfers() {
-        List<Transfer> all = new ArrayList<>(ended);
-        open.forEach((key, body) -> all.add(transfer(key, body, Transfer.Fate.UNKNOWN)));
+        List<Transfer> all = new ArrayList<>(finished);
+        open.forEach((key, body) -> all.add(transfer(key, body, Transfer.Outcome.UNKNOWN)));
         return all;
     }
 
-    private Transfer transfer(String key, String body, Transfer.Fate fate) {
+    private Transfer transfer(String key, String body, Transfer.Outcome outcome) {
         JsonNode order = JSON.readTree(body);
         long cents = new BigDecimal(order.path("amount").asString())
                 .movePointRight(2)
                 .longValueExact();
         return new Transfer(
-                askedFirst.getOrDefault(key, 0L),
+                firstSentAt.getOrDefault(key, 0L),
                 history.now(),
-                fate,
+                outcome,
                 order.path("from").asString(),
                 order.path("to").asString(),
                 cents);
     }
 
-    private void insist(String key, BooleanSupplier more) {
+    private void sendWithRetry(String key, BooleanSupplier running) {
         String body = open.getOrDefault(key, "");
-        long wait = 50;
+        long backoff = 50;
         do {
-            history.note("invoke", Map.of("about", key, "what", "TRANSFER", "body", body));
+            history.recordEvent("invoke", Map.of("about", key, "what", "TRANSFER", "body", body));
             TransferReply reply = client.send(body, key);
-            history.note(kind(reply), Map.of("about", key, "what", "TRANSFER", "detail", reply.toString()));
-            if (isFinal(key, body, reply)) {
-                ended.add(transfer(
+            history.recordEvent(kind(reply), Map.of("about", key, "what", "TRANSFER", "detail", reply.toString()));
+            if (recordReply(key, body, reply)) {
+                finished.add(transfer(
                         key,
                         body,
-                        reply instanceof TransferReply.Acknowledged ? Transfer.Fate.MOVED : Transfer.Fate.NOT_MOVED));
+                        reply instanceof TransferReply.Acknowledged ? Transfer.Outcome.MOVED : Transfer.Outcome.NOT_MOVED));
                 open.remove(key);
-                availability.answered();
+                availability.recordResponse();
                 return;
             }
-            Pause.millis(wait);
-            wait = Math.min(1_000, wait * 2);
-        } while (more.getAsBoolean());
+            Sleep.millis(backoff);
+            backoff = Math.min(1_000, backoff * 2);
+        } while (running.getAsBoolean());
     }
 
-    private boolean isFinal(String key, String body, TransferReply reply) {
+    private boolean recordReply(String key, String body, TransferReply reply) {
         return switch (reply) {
             case TransferReply.Acknowledged done -> {
                 accepted.put(key, new Accepted(body, done.transaction()));
                 yield true;
             }
-            case TransferReply.Refused no -> {
+            case TransferReply.Refused ignored -> {
                 refused.increment();
                 yield true;
             }
-            case TransferReply.Aborted no -> {
+            case TransferReply.Aborted ignored -> {
                 aborted.increment();
                 yield true;
             }
-            case TransferReply.Unsettled what -> {
+            case TransferReply.Unsettled ignored -> {
                 unknown.increment();
                 yield false;
             }
@@ -185,9 +185,9 @@ public final class TransferLoad {
     private static String kind(TransferReply reply) {
         return switch (reply) {
             case TransferReply.Acknowledged done -> "ok";
-            case TransferReply.Refused no -> "fail";
-            case TransferReply.Aborted no -> "fail";
-            case TransferReply.Unsettled what -> "unknown";
+            case TransferReply.Refused ignored -> "fail";
+            case TransferReply.Aborted ignored -> "fail";
+            case TransferReply.Unsettled ignored -> "unknown";
         };
     }
 }

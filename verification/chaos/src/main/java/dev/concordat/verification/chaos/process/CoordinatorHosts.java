@@ -3,7 +3,7 @@ package dev.concordat.verification.chaos.process;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.support.JavaProcess;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,9 @@ public final class CoordinatorHosts {
     private final Commands commands;
     private final Network network;
     private final Path logs;
-    private final ProcessLeash leash;
+    private final ProcessReaper reaper;
     private final Map<String, Identity> identities = new TreeMap<>();
-    private int names = Sites.COORDINATORS.size();
+    private int lastNodeNumber = Sites.COORDINATORS.size();
 
     /**
      * The identity of a node.
@@ -36,11 +36,11 @@ public final class CoordinatorHosts {
      */
     public record Identity(String name, String raftAddress, String url) {}
 
-    CoordinatorHosts(Commands commands, Network network, Path logs, ProcessLeash leash) {
+    CoordinatorHosts(Commands commands, Network network, Path logs, ProcessReaper reaper) {
         this.commands = commands;
         this.network = network;
         this.logs = logs;
-        this.leash = leash;
+        this.reaper = reaper;
     }
 
     /** Returns the host of the named node, if it has one. */
@@ -60,13 +60,13 @@ public final class CoordinatorHosts {
         return identity;
     }
 
-    synchronized JavaProcess first(String slot) {
+    synchronized JavaProcess initialProcess(String slot) {
         return process(slot, slot, Sites.RAFT_PORT);
     }
 
-    synchronized JavaProcess next(String slot) {
-        names++;
-        return process(slot, "n" + names, Sites.RAFT_PORT + names);
+    synchronized JavaProcess replacementProcess(String slot) {
+        lastNodeNumber++;
+        return process(slot, "n" + lastNodeNumber, Sites.RAFT_PORT + lastNodeNumber);
     }
 
     private JavaProcess process(String slot, String name, int raftPort) {
@@ -80,6 +80,6 @@ public final class CoordinatorHosts {
         return new JavaProcess(
                 new JavaProcess.Command(name, first.prefix(), first.jar(), first.options(), arguments, first.url()),
                 logs.resolve(name + ".log"),
-                leash);
+                reaper);
     }
 }

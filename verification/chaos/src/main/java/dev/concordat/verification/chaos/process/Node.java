@@ -46,7 +46,7 @@ public final class Node {
     }
 
     /** Prevents restarts until {@link #release}, which the caller must invoke. */
-    public synchronized void hold() {
+    public synchronized void holdDown() {
         holds++;
     }
 
@@ -92,13 +92,13 @@ public final class Node {
     }
 
     /** Replaces the program. The old one must have exited. */
-    synchronized void become(Program other) {
+    synchronized void replaceProgram(Program other) {
         program = other;
         started = false;
     }
 
     /** Starts the program if it is neither running nor held down, and returns whether it did. */
-    synchronized boolean tend() {
+    synchronized boolean startIfDown() {
         if (holds > 0 || program.isAlive()) {
             return false;
         }

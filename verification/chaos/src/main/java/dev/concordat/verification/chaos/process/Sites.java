@@ -35,8 +35,8 @@ public final class Sites {
     public static final int TRANSFER_PORT = 8710;
 
     static final List<String> DATABASES = List.of("db-a", "db-b");
-    static final List<String> DISKS = joined(COORDINATORS, DATABASES);
-    static final List<String> HOSTS = joined(joined(COORDINATORS, SERVICES), DATABASES);
+    static final List<String> DISKS = concat(COORDINATORS, DATABASES);
+    static final List<String> HOSTS = concat(concat(COORDINATORS, SERVICES), DATABASES);
 
     private static final String PARTICIPANT_TOKEN = "chaos-callbacks-token";
     static final int RAFT_PORT = 8800;
@@ -70,15 +70,15 @@ public final class Sites {
                 BANK_PORT,
                 POSTGRES_PORT);
         Map<String, List<String>> extra = new LinkedHashMap<>();
-        COORDINATORS.forEach(name -> extra.put(name, ofCoordinator()));
-        SERVICES.forEach(name -> extra.put(name, ofService()));
+        COORDINATORS.forEach(name -> extra.put(name, coordinatorArguments()));
+        SERVICES.forEach(name -> extra.put(name, serviceArguments()));
         return new StackPlan(repository, logs, ports, extra, sites());
     }
 
     private Map<String, Site> sites() {
         Map<String, Site> sites = new LinkedHashMap<>();
         controls.forEach((name, control) -> {
-            List<String> prefix = joined(network.host(name).prefix(), control.prefix());
+            List<String> prefix = concat(network.host(name).prefix(), control.prefix());
             sites.put(name, new Site(network.host(name).address(), prefix));
         });
         return sites;
@@ -87,17 +87,17 @@ public final class Sites {
     /**
      * The maximum lifetime exceeds every clock jump. Otherwise all transactions would be too old for hours after one.
      */
-    private List<String> ofCoordinator() {
+    private List<String> coordinatorArguments() {
         return List.of(
                 "--concordat.raft.trusted-network=true",
                 "--concordat.security.token=" + TOKEN,
                 "--concordat.security.operator-token=" + OPERATOR_TOKEN,
                 "--concordat.security.participant-token=" + PARTICIPANT_TOKEN,
-                "--concordat.participants.allowed-urls=" + allowed(),
+                "--concordat.participants.allowed-urls=" + allowedUrls(),
                 "--concordat.max-lifetime=PT24H");
     }
 
-    private List<String> ofService() {
+    private List<String> serviceArguments() {
         return List.of(
                 "--concordat.coordinator.token=" + TOKEN,
                 "--concordat.participant.token=" + PARTICIPANT_TOKEN,
@@ -107,16 +107,16 @@ public final class Sites {
                                 .collect(Collectors.joining(",")));
     }
 
-    private String allowed() {
-        List<String> callable = joined(SERVICES, List.of(network.outside().name()));
+    private String allowedUrls() {
+        List<String> callable = concat(SERVICES, List.of(network.hostMachine().name()));
         return callable.stream()
                 .map(name -> "http://" + network.host(name).address())
                 .collect(Collectors.joining(","));
     }
 
-    private static List<String> joined(List<String> some, List<String> more) {
-        List<String> all = new ArrayList<>(some);
-        all.addAll(more);
+    private static List<String> concat(List<String> first, List<String> second) {
+        List<String> all = new ArrayList<>(first);
+        all.addAll(second);
         return List.copyOf(all);
     }
 }

@@ -6,44 +6,44 @@ import java.util.function.Consumer;
 /** Restarts nodes that have exited, like an init system. It runs one thread per node until it is stopped. */
 public final class Supervisor {
 
-    private static final long LOOK_MILLIS = 300;
-    private static final long BETWEEN_STARTS_MILLIS = 1_500;
+    private static final long POLL_MILLIS = 300;
+    private static final long RESTART_DELAY_MILLIS = 1_500;
 
     private final List<Thread> threads;
-    private final Consumer<String> diary;
+    private final Consumer<String> progressLog;
 
     /**
      * Starts supervising the nodes.
      *
-     * @param diary receives a line for each start and each failed start
+     * @param progressLog receives a line for each start and each failed start
      */
-    public Supervisor(List<Node> nodes, Consumer<String> diary) {
-        this.diary = diary;
+    public Supervisor(List<Node> nodes, Consumer<String> progressLog) {
+        this.progressLog = progressLog;
         this.threads = nodes.stream()
                 .map(node ->
-                        Thread.ofVirtual().name("supervisor " + node.name()).start(() -> tend(node)))
+                        Thread.ofVirtual().name("supervisor " + node.name()).start(() -> supervise(node)))
                 .toList();
     }
 
-    private void tend(Node node) {
+    private void supervise(Node node) {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                Thread.sleep(tendOnce(node) ? BETWEEN_STARTS_MILLIS : LOOK_MILLIS);
+                Thread.sleep(startIfDown(node) ? RESTART_DELAY_MILLIS : POLL_MILLIS);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean tendOnce(Node node) {
+    private boolean startIfDown(Node node) {
         try {
-            boolean begun = node.tend();
-            if (begun) {
-                diary.accept("started " + node.name());
+            boolean started = node.startIfDown();
+            if (started) {
+                progressLog.accept("started " + node.name());
             }
-            return begun;
+            return started;
         } catch (RuntimeException e) {
-            diary.accept("could not start " + node.name() + ": " + e.getMessage());
+            progressLog.accept("could not start " + node.name() + ": " + e.getMessage());
             return true;
         }
     }

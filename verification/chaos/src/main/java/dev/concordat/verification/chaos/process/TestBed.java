@@ -2,18 +2,18 @@ package dev.concordat.verification.chaos.process;
 
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Firewall;
-import dev.concordat.verification.chaos.host.Guard;
+import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.RunDirectory;
 import dev.concordat.verification.chaos.host.Tools;
-import dev.concordat.verification.stack.Books;
+import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Commands;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
-import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.ProcessReaper;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,8 +28,8 @@ public final class TestBed implements AutoCloseable {
 
     private static final int DISK_MEGABYTES = 192;
 
-    private final Guard guard = new Guard();
-    private final ProcessLeash leash;
+    private final CleanupGuard cleanupGuard = new CleanupGuard();
+    private final ProcessReaper reaper;
     private final Tools tools;
     private final Network network;
     private final Firewall firewall;
@@ -37,19 +37,19 @@ public final class TestBed implements AutoCloseable {
     private final Map<String, LoopDisk> disks = new LinkedHashMap<>();
     private final Map<String, FaultControl> controls = new LinkedHashMap<>();
     private final List<LocalPostgres> servers = new ArrayList<>();
-    private final Books books;
+    private final BankLedgers ledgers;
     private final CoordinatorHosts coordinators;
 
     private TestBed(Path repository, Path logs, RunDirectory run) {
-        guard.atEnd("rm -rf " + run.path());
+        cleanupGuard.onExit("rm -rf " + run.path());
         this.tools = Tools.compile(run.path().resolve("tools"));
-        this.network = Network.of(run.id(), Sites.HOSTS, guard);
-        this.firewall = new Firewall(network.inside());
+        this.network = Network.of(run.id(), Sites.HOSTS, cleanupGuard);
+        this.firewall = new Firewall(network.namespacedHosts());
         for (String name : Sites.DISKS) {
             disks.put(
                     name,
-                    LoopDisk.make(
-                            tools, run.path().resolve(name + ".img"), run.path().resolve(name), DISK_MEGABYTES, guard));
+                    LoopDisk.create(
+                            tools, run.path().resolve(name + ".img"), run.path().resolve(name), DISK_MEGABYTES, cleanupGuard));
         }
         for (String name : Sites.HOSTS) {
             controls.put(
@@ -59,20 +59,20 @@ public final class TestBed implements AutoCloseable {
                             run.path().resolve(name + ".control"),
                             run.path().resolve(name)));
         }
-        this.leash = ProcessLeash.around(run.path().resolve("leash"));
+        this.reaper = ProcessReaper.start(run.path().resolve("leash"));
         Sites sites = new Sites(network, controls);
-        Database bankA = database("db-a", "bank_a", sites, run);
-        Database bankB = database("db-b", "bank_b", sites, run);
+        Database bankA = createDatabase("db-a", "bank_a", sites, run);
+        Database bankB = createDatabase("db-b", "bank_b", sites, run);
         Database transfer = servers.getFirst().createDatabase("transfer");
-        this.books = new Books(List.of(bankA, bankB), transfer);
+        this.ledgers = new BankLedgers(List.of(bankA, bankB), transfer);
         StackPlan plan = sites.plan(repository, logs);
         Commands commands = new Commands(plan, run.path());
-        this.coordinators = new CoordinatorHosts(commands, network, logs, leash);
+        this.coordinators = new CoordinatorHosts(commands, network, logs, reaper);
         Sites.COORDINATORS.forEach(
-                slot -> nodes.put(slot, new Node(network.host(slot), new Service(coordinators.first(slot)))));
-        service(commands.bank("bank-a", plan.ports().bankA(), bankA), logs);
-        service(commands.bank("bank-b", plan.ports().bankB(), bankB), logs);
-        service(commands.transfer(transfer), logs);
+                slot -> nodes.put(slot, new Node(network.host(slot), new Service(coordinators.initialProcess(slot)))));
+        addService(commands.bank("bank-a", plan.ports().bankA(), bankA), logs);
+        addService(commands.bank("bank-b", plan.ports().bankB(), bankB), logs);
+        addService(commands.transfer(transfer), logs);
     }
 
     /**
@@ -80,8 +80,8 @@ public final class TestBed implements AutoCloseable {
      *
      * @param repository the root of the built source tree
      */
-    public static TestBed make(Path repository, Path logs) {
-        return new TestBed(repository, logs, RunDirectory.make());
+    public static TestBed create(Path repository, Path logs) {
+        return new TestBed(repository, logs, RunDirectory.create());
     }
 
     public Network network() {
@@ -96,13 +96,13 @@ public final class TestBed implements AutoCloseable {
         return tools;
     }
 
-    public ProcessLeash leash() {
-        return leash;
+    public ProcessReaper reaper() {
+        return reaper;
     }
 
     /** Returns a reader for the services' databases. */
-    public Books books() {
-        return books;
+    public BankLedgers ledgers() {
+        return ledgers;
     }
 
     /** Returns the nodes in start order. */
@@ -111,7 +111,7 @@ public final class TestBed implements AutoCloseable {
     }
 
     public Node node(String name) {
-        return found(nodes, name);
+        return require(nodes, name);
     }
 
     /** Returns the assignment of coordinator nodes to hosts. */
@@ -125,17 +125,17 @@ public final class TestBed implements AutoCloseable {
      */
     public void replaceCoordinator(String slot) {
         disk(slot).replace();
-        node(slot).become(new Service(coordinators.next(slot)));
+        node(slot).replaceProgram(new Service(coordinators.replacementProcess(slot)));
     }
 
     /** Returns the disk of a coordinator or a database server. */
     public LoopDisk disk(String name) {
-        return found(disks, name);
+        return require(disks, name);
     }
 
     /** Returns the control for the clock and disk faults of a host's processes. */
     public FaultControl control(String name) {
-        return found(controls, name);
+        return require(controls, name);
     }
 
     /** Removes every fault that can be removed immediately. Killed processes are left for the supervisor to restart. */
@@ -144,34 +144,34 @@ public final class TestBed implements AutoCloseable {
         controls.values().forEach(FaultControl::heal);
         firewall.clear();
         nodes.values().forEach(Node::heal);
-        Sites.COORDINATORS.forEach(name -> disk(name).empty());
+        Sites.COORDINATORS.forEach(name -> disk(name).removeFiller());
     }
 
     @Override
     public void close() {
         heal();
         for (Node node : nodes.values()) {
-            node.hold();
+            node.holdDown();
             node.kill();
         }
         servers.forEach(LocalPostgres::close);
-        leash.close();
-        guard.close();
+        reaper.close();
+        cleanupGuard.close();
     }
 
-    private Database database(String server, String name, Sites sites, RunDirectory run) {
+    private Database createDatabase(String server, String name, Sites sites, RunDirectory run) {
         LocalPostgres postgres = LocalPostgres.start(sites.postgres(server, run.path()));
         servers.add(postgres);
         nodes.put(server, new Node(network.host(server), new DatabaseServer(postgres)));
         return postgres.createDatabase(name);
     }
 
-    private void service(JavaProcess.Command command, Path logs) {
-        JavaProcess process = new JavaProcess(command, logs.resolve(command.name() + ".log"), leash);
+    private void addService(JavaProcess.Command command, Path logs) {
+        JavaProcess process = new JavaProcess(command, logs.resolve(command.name() + ".log"), reaper);
         nodes.put(command.name(), new Node(network.host(command.name()), new Service(process)));
     }
 
-    private static <T> T found(Map<String, T> all, String name) {
+    private static <T> T require(Map<String, T> all, String name) {
         T found = all.get(name);
         if (found == null) {
             throw new IllegalArgumentException("no " + name + " among " + all.keySet());

@@ -157,7 +157,7 @@ public sealed interface Fault {
     }
 
     /** The kinds of disk fault. */
-    enum DiskTrouble {
+    enum DiskFault {
         FULL(FaultKind.DISK_FULL),
         SLOW(FaultKind.DISK_SLOW),
         FAIL(FaultKind.DISK_FAIL),
@@ -166,13 +166,13 @@ public sealed interface Fault {
 
         private final FaultKind kind;
 
-        DiskTrouble(FaultKind kind) {
+        DiskFault(FaultKind kind) {
             this.kind = kind;
         }
     }
 
     /** A fault of the targets' disks. For a slow disk, {@code millis} is the added time per flush. */
-    record Disk(List<Target> targets, DiskTrouble trouble, int millis) implements Fault {
+    record Disk(List<Target> targets, DiskFault trouble, int millis) implements Fault {
         public Disk {
             targets = List.copyOf(targets);
         }

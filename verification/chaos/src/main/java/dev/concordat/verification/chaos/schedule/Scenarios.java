@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.schedule;
 
 import dev.concordat.verification.chaos.schedule.Fault.Cut;
-import dev.concordat.verification.chaos.schedule.Fault.DiskTrouble;
+import dev.concordat.verification.chaos.schedule.Fault.DiskFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +13,8 @@ public final class Scenarios {
     private static final List<Target> LEADER = List.of(Target.LEADER);
     private static final List<Target> FOLLOWER = List.of(Target.FOLLOWER);
     private static final List<Target> FOLLOWERS = List.of(Target.FOLLOWER, Target.OTHER_FOLLOWER);
-    private static final int STEPS_IN_A_ROUND = 5;
-    private static final int QUIET_AT_FIRST = 2;
+    private static final int STEPS_PER_ROUND = 5;
+    private static final int INITIAL_DELAY_SECONDS = 2;
 
     /**
      * The definition of a scenario: the faults to cycle through, the duration of each, and the quiet time after each.
@@ -52,16 +52,16 @@ public final class Scenarios {
     private static List<Round> rounds(Pattern pattern, int times) {
         List<Round> rounds = new ArrayList<>();
         List<Step> steps = new ArrayList<>();
-        int at = QUIET_AT_FIRST;
+        int at = INITIAL_DELAY_SECONDS;
         for (int i = 0; i < times; i++) {
             Fault fault = pattern.faults().get(i % pattern.faults().size());
             Step step = new Step(at, pattern.seconds(), fault);
             steps.add(step);
             at = step.endSeconds() + pattern.quietSeconds();
-            if (steps.size() == STEPS_IN_A_ROUND || i == times - 1) {
+            if (steps.size() == STEPS_PER_ROUND || i == times - 1) {
                 rounds.add(new Round(steps));
                 steps.clear();
-                at = QUIET_AT_FIRST;
+                at = INITIAL_DELAY_SECONDS;
             }
         }
         return rounds;
@@ -70,8 +70,8 @@ public final class Scenarios {
     private static Map<String, Pattern> patterns() {
         Map<String, Pattern> all = new TreeMap<>();
         all.put("kill-leader", new Pattern(3, 9, List.of(new Fault.Kill(LEADER))));
-        all.put("isolate-leader", new Pattern(8, 5, List.of(cutOff(0))));
-        all.put("flapping", new Pattern(15, 5, List.of(cutOff(1_000))));
+        all.put("isolate-leader", new Pattern(8, 5, List.of(isolateLeader(0))));
+        all.put("flapping", new Pattern(15, 5, List.of(isolateLeader(1_000))));
         all.put(
                 "one-way",
                 new Pattern(
@@ -94,17 +94,17 @@ public final class Scenarios {
         all.put("pause-leader", new Pattern(5, 5, List.of(new Fault.Pause(LEADER))));
         all.put("pause-long", new Pattern(70, 10, List.of(new Fault.Pause(LEADER), new Fault.Pause(FOLLOWER))));
         all.put("clock", new Pattern(10, 4, clocks()));
-        all.put("disk-full", new Pattern(12, 8, disk(DiskTrouble.FULL, 0)));
-        all.put("disk-slow", new Pattern(12, 4, disk(DiskTrouble.SLOW, 500)));
-        all.put("disk-fail", new Pattern(3, 15, disk(DiskTrouble.FAIL, 0)));
-        all.put("disk-frozen", new Pattern(15, 15, disk(DiskTrouble.FROZEN, 0)));
+        all.put("disk-full", new Pattern(12, 8, disk(DiskFault.FULL, 0)));
+        all.put("disk-slow", new Pattern(12, 4, disk(DiskFault.SLOW, 500)));
+        all.put("disk-fail", new Pattern(3, 15, disk(DiskFault.FAIL, 0)));
+        all.put("disk-frozen", new Pattern(15, 15, disk(DiskFault.FROZEN, 0)));
         all.put(
                 "power-cut-all",
-                new Pattern(2, 24, List.of(new Fault.Disk(Target.COORDINATORS, DiskTrouble.POWER_CUT, 0))));
+                new Pattern(2, 24, List.of(new Fault.Disk(Target.COORDINATORS, DiskFault.POWER_CUT, 0))));
         all.put(
                 "power-cut-databases",
                 new Pattern(
-                        2, 15, List.of(new Fault.Disk(List.of(Target.DB_A, Target.DB_B), DiskTrouble.POWER_CUT, 0))));
+                        2, 15, List.of(new Fault.Disk(List.of(Target.DB_A, Target.DB_B), DiskFault.POWER_CUT, 0))));
         all.put(
                 "replace-node",
                 new Pattern(
@@ -114,13 +114,13 @@ public final class Scenarios {
                                 new Fault.Replace(Target.FOLLOWER),
                                 new Fault.Replace(Target.LEADER),
                                 new Fault.Replace(Target.OTHER_FOLLOWER))));
-        all.put("restart-storm", new Pattern(60, 5, List.of(new Fault.Restarts(everything(), 5_000))));
+        all.put("restart-storm", new Pattern(60, 5, List.of(new Fault.Restarts(allTargets(), 5_000))));
         all.put("delay-loss", new Pattern(12, 3, List.of(new Fault.Delay(Target.COORDINATORS, 50, 150, 10))));
         all.put("resets", new Pattern(10, 3, List.of(new Fault.Reset(LEADER, 500), new Fault.Reset(FOLLOWER, 500))));
         return all;
     }
 
-    private static Fault cutOff(int flapMillis) {
+    private static Fault isolateLeader(int flapMillis) {
         return new Fault.Partition(LEADER, FOLLOWERS, Cut.DROP, flapMillis);
     }
 
@@ -137,14 +137,14 @@ public final class Scenarios {
     }
 
     /** Returns the disk fault on the leader, then on one follower, then on all nodes. */
-    private static List<Fault> disk(DiskTrouble trouble, int millis) {
+    private static List<Fault> disk(DiskFault fault, int millis) {
         return List.of(
-                new Fault.Disk(LEADER, trouble, millis),
-                new Fault.Disk(FOLLOWER, trouble, millis),
-                new Fault.Disk(Target.COORDINATORS, trouble, millis));
+                new Fault.Disk(LEADER, fault, millis),
+                new Fault.Disk(FOLLOWER, fault, millis),
+                new Fault.Disk(Target.COORDINATORS, fault, millis));
     }
 
-    private static List<Target> everything() {
+    private static List<Target> allTargets() {
         List<Target> all = new ArrayList<>(Target.COORDINATORS);
         all.addAll(Target.PARTICIPANTS);
         return all;

@@ -1,6 +1,6 @@
 package dev.concordat.verification.chaos.crash;
 
-import dev.concordat.verification.chaos.crash.agent.Trapdoor;
+import dev.concordat.verification.chaos.crash.agent.CrashPointHelper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,8 +32,8 @@ final class Agent {
             Path helpers = directory.resolve("helpers.jar");
             try (OutputStream file = Files.newOutputStream(helpers);
                     JarOutputStream jar = new JarOutputStream(file)) {
-                add(jar, Trapdoor.class);
-                add(jar, Trapdoor.Deed.class);
+                add(jar, CrashPointHelper.class);
+                add(jar, CrashPointHelper.Action.class);
             }
             return new Agent(
                     script,
@@ -65,6 +65,6 @@ final class Agent {
         return List.of(
                 "env",
                 "JAVA_TOOL_OPTIONS=-D%s=%s -javaagent:%s=script:%s,sys:%s"
-                        .formatted(Trapdoor.DIRECTORY, orders, byteman, rules, helpers));
+                        .formatted(CrashPointHelper.DIRECTORY, orders, byteman, rules, helpers));
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.verification.chaos.crash.agent.Trapdoor.Deed;
-import dev.concordat.verification.chaos.oracle.Pause;
+import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.support.JavaProcess;
 import java.time.Duration;
 import java.util.Arrays;
@@ -40,80 +40,80 @@ class CrashMatrixIT {
     /** Empty in a default build. */
     private static final String NAMED = System.getProperty("crash.ways", "");
 
-    private static final List<Way> WAYS =
+    private static final List<FailureMode> WAYS =
             switch (NAMED) {
-                case "" -> List.of(Way.KILL);
-                case "all" -> List.of(Way.values());
-                default -> Arrays.stream(NAMED.split(",")).map(Way::named).toList();
+                case "" -> List.of(FailureMode.KILL);
+                case "all" -> List.of(FailureMode.values());
+                default -> Arrays.stream(NAMED.split(",")).map(FailureMode::named).toList();
             };
 
-    private static Rig rig;
+    private static CrashFixture crashFixture;
 
     static Stream<Arguments> rows() {
-        return WAYS.stream().flatMap(way -> Arrays.stream(CrashPoint.values())
+        return WAYS.stream().flatMap(failureMode -> Arrays.stream(CrashPoint.values())
                 .filter(point -> !NAMED.isEmpty() || CrashPoint.IN_EVERY_BUILD.contains(point))
                 .filter(point -> point.name().matches(System.getProperty("crash.points", ".*")))
-                .filter(way::appliesTo)
-                .map(point -> Arguments.of(way, point)));
+                .filter(failureMode::appliesTo)
+                .map(point -> Arguments.of(failureMode, point)));
     }
 
     @BeforeAll
     static void start() {
-        rig = SharedRig.get();
+        crashFixture = SharedCrashFixture.get();
     }
 
     @AfterAll
     static void audit() {
-        assertThat(rig.judge().judgeAbandoned()).isEmpty();
-        assertThat(rig.judge().audit()).isEmpty();
+        assertThat(crashFixture.verifier().verifyAbandoned()).isEmpty();
+        assertThat(crashFixture.verifier().audit()).isEmpty();
     }
 
     @AfterEach
     void heal() {
-        rig.heal();
+        crashFixture.heal();
     }
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
-    void systemRecoversConsistentlyFromFailureAtCrashPoint(Way way, CrashPoint point) {
-        assumeTrue(way != Way.POWER_CUT || DiskNeeds.MISSING.isEmpty(), DiskNeeds::text);
-        rig.judge().tolerateErrors(way == Way.THROW);
-        JavaProcess leader = rig.leader();
-        JavaProcess victim = rig.process(point.victim(), leader);
-        int account = rig.nextAccount();
+    void systemRecoversConsistentlyFromFailureAtCrashPoint(FailureMode failureMode, CrashPoint point) {
+        assumeTrue(failureMode != FailureMode.POWER_CUT || DiskPrerequisites.MISSING.isEmpty(), DiskPrerequisites::text);
+        crashFixture.verifier().tolerateErrors(failureMode == FailureMode.THROW);
+        JavaProcess leader = crashFixture.leader();
+        JavaProcess victim = crashFixture.process(point.victim(), leader);
+        int account = crashFixture.nextAccount();
         List<Long> before = balances(account);
-        rig.ambush(victim).lay(point.name(), point.isAlone() ? Deed.HOLD : way.deed());
+        crashFixture.trigger(victim).arm(point.name(), point.isAlone() ? Action.HOLD : failureMode.action());
 
-        CompletableFuture<Client.Outcome> outcome = CompletableFuture.supplyAsync(
-                () -> rig.client().act(point.manner(), leader.name(), account),
+        CompletableFuture<RetryingInitiator.Outcome> outcome = CompletableFuture.supplyAsync(
+                () -> crashFixture.client().run(point.workload(), leader.name(), account),
                 task -> Thread.ofVirtual().start(task));
-        if (point.manner() == CrashPoint.Manner.SNAPSHOT) {
+        if (point.workload() == CrashPoint.Workload.SNAPSHOT) {
             outcome.join();
             // The response comes only after the snapshot is written, so it may never arrive.
             var unused = CompletableFuture.runAsync(
-                    () -> rig.coordinators().snapshot(leader.name()),
+                    () -> crashFixture.coordinators().snapshot(leader.name()),
                     task -> Thread.ofVirtual().start(task));
         }
-        rig.ambush(victim).awaitReached();
-        strike(way, point, victim, leader);
-        rig.heal();
+        crashFixture.trigger(victim).awaitReached();
+        injectFailure(failureMode, point, victim, leader);
+        crashFixture.heal();
 
-        Client.Outcome ended = outcome.join();
-        rig.heal();
-        assertThat(rig.judge().judge(ended)).isEmpty();
+        RetryingInitiator.Outcome ended = outcome.join();
+        crashFixture.heal();
+        assertThat(crashFixture.verifier().verify(ended)).isEmpty();
         long moved = ended.committed() ? 100 : 0;
         assertThat(balances(account)).containsExactly(before.get(0) - moved, before.get(1) + moved);
-        point.expected(way).ifPresent(expected -> assertThat(ended.committed()).isEqualTo(expected));
+        point.expected(failureMode).ifPresent(expected -> assertThat(ended.committed()).isEqualTo(expected));
     }
 
-    private static void strike(Way way, CrashPoint point, JavaProcess victim, JavaProcess leader) {
+    private static void injectFailure(FailureMode failureMode, CrashPoint point, JavaProcess victim, JavaProcess leader) {
         if (point.isAlone()) {
             // The held thread has the log's lock, so nothing has been sent yet. With the followers stopped, the
             // appended entry reaches only the leader's own disk.
-            rig.followersOf(leader).forEach(follower -> Rig.signal("STOP", follower));
-            Pause.millis(200);
+            crashFixture.followersOf(leader).forEach(follower -> CrashFixture.signal("STOP", follower));
+            Sleep.millis(200);
         }
-        switch (way) {
+        switch (failureMode) {
             case KILL -> {
                 if (point.isAlone()) {
                     victim.kill();
@@ -126,28 +126,28 @@ class CrashMatrixIT {
                 }
             }
             case PAUSE -> {
-                Rig.signal("STOP", victim);
-                goOn(point, leader);
+                CrashFixture.signal("STOP", victim);
+                resume(point, leader);
                 if (victim == leader) {
-                    await().atMost(LIMIT).until(() -> rig.isLedByAnotherThan(leader));
+                    await().atMost(LIMIT).until(() -> crashFixture.isLedByAnotherThan(leader));
                 } else {
-                    Pause.millis(PAUSE_MILLIS);
+                    Sleep.millis(PAUSE_MILLIS);
                 }
-                Rig.signal("CONT", victim);
-                rig.ambush(victim).release();
+                CrashFixture.signal("CONT", victim);
+                crashFixture.trigger(victim).release();
             }
-            case POWER_CUT -> rig.disks().cutPower(victim);
+            case POWER_CUT -> crashFixture.disks().cutPower(victim);
         }
-        goOn(point, leader);
+        resume(point, leader);
     }
 
-    private static void goOn(CrashPoint point, JavaProcess leader) {
+    private static void resume(CrashPoint point, JavaProcess leader) {
         if (point.isAlone()) {
-            rig.followersOf(leader).forEach(follower -> Rig.signal("CONT", follower));
+            crashFixture.followersOf(leader).forEach(follower -> CrashFixture.signal("CONT", follower));
         }
     }
 
     private static List<Long> balances(int account) {
-        return List.of(rig.books().balance(0, account), rig.books().balance(1, account));
+        return List.of(crashFixture.books().balance(0, account), crashFixture.books().balance(1, account));
     }
 }

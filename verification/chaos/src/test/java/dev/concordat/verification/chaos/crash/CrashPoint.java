@@ -1,10 +1,10 @@
 package dev.concordat.verification.chaos.crash;
 
-import static dev.concordat.verification.chaos.crash.CrashPoint.Manner.ABORTED;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Manner.BEGUN;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Manner.CARRIED;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Manner.SNAPSHOT;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Manner.TRANSFER;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.ABORTED;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.BEGUN;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.CARRIED;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.SNAPSHOT;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.TRANSFER;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.BANK_B;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.FOLLOWER;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.LEADER;
@@ -16,57 +16,57 @@ import java.util.Set;
 
 /** The named code locations at which failures are injected. A name's prefix is its row in the fault matrix. */
 enum CrashPoint {
-    C1_BEFORE_BEGIN_IS_APPENDED(LEADER, BEGUN, Places.GROUP, "AT ENTRY", "$1", "Begin["),
-    C2_BEGIN_APPENDED_ON_THE_LEADER_ALONE(LEADER, BEGUN, Places.LOG, "AT EXIT", Places.APPENDED, "Begin["),
-    C3_BEGIN_APPLIED_BEFORE_THE_REPLY(LEADER, BEGUN, Places.APPLY, "AT EXIT", "$2", "Begin["),
-    C3_BEFORE_ANY_PREPARE_IS_SENT(LEADER, BEGUN, Places.ROUND, "AT ENTRY", "$1", ""),
-    C4_SOME_VOTES_HAVE_COME(LEADER, BEGUN, Places.POST, "AT EXIT", "$1", "verb=PREPARE"),
-    C5_ALL_VOTES_BEFORE_THE_DECISION_IS_APPENDED(LEADER, BEGUN, Places.GROUP, "AT ENTRY", "$1", "DecideCommit["),
-    C6_DECISION_APPENDED_ON_THE_LEADER_ALONE(LEADER, CARRIED, Places.LOG, "AT EXIT", Places.APPENDED, "DecideCommit["),
-    C7_DECISION_APPLIED_BEFORE_THE_REPLY(LEADER, CARRIED, Places.APPLY, "AT EXIT", "$2", "DecideCommit["),
-    C8_BEFORE_PHASE_TWO_IS_SENT(LEADER, CARRIED, Places.POST, "AT ENTRY", "$1", "verb=COMMIT"),
-    C8_ORDER_GIVEN_TO_A_POLL(LEADER, CARRIED, Places.POLL, "AT EXIT", "$!", "action=commit"),
-    C9_RESULTS_CAME_WITH_A_POLL(LEADER, CARRIED, Places.POLL, "AT ENTRY", "$1", "result=done"),
-    C9_AN_ACKNOWLEDGEMENT_HAS_COME(LEADER, CARRIED, Places.POST, "AT EXIT", "$1", "verb=COMMIT"),
-    C10_BEFORE_AN_ACKNOWLEDGEMENT_IS_APPENDED(LEADER, CARRIED, Places.GROUP, "AT ENTRY", "$1", "Acknowledge["),
-    C10_ACKNOWLEDGEMENT_APPLIED(LEADER, CARRIED, Places.APPLY, "AT EXIT", "$2", "Acknowledge["),
-    C10_ABORT_ACKNOWLEDGED(LEADER, ABORTED, Places.POST, "AT EXIT", "$1", "verb=ABORT"),
+    C1_BEFORE_BEGIN_IS_APPENDED(LEADER, BEGUN, Locations.GROUP, "AT ENTRY", "$1", "Begin["),
+    C2_BEGIN_APPENDED_ON_THE_LEADER_ALONE(LEADER, BEGUN, Locations.LOG, "AT EXIT", Locations.APPENDED, "Begin["),
+    C3_BEGIN_APPLIED_BEFORE_THE_REPLY(LEADER, BEGUN, Locations.APPLY, "AT EXIT", "$2", "Begin["),
+    C3_BEFORE_ANY_PREPARE_IS_SENT(LEADER, BEGUN, Locations.ROUND, "AT ENTRY", "$1", ""),
+    C4_SOME_VOTES_RECEIVED(LEADER, BEGUN, Locations.POST, "AT EXIT", "$1", "verb=PREPARE"),
+    C5_ALL_VOTES_BEFORE_THE_DECISION_IS_APPENDED(LEADER, BEGUN, Locations.GROUP, "AT ENTRY", "$1", "DecideCommit["),
+    C6_DECISION_APPENDED_ON_THE_LEADER_ALONE(LEADER, CARRIED, Locations.LOG, "AT EXIT", Locations.APPENDED, "DecideCommit["),
+    C7_DECISION_APPLIED_BEFORE_THE_REPLY(LEADER, CARRIED, Locations.APPLY, "AT EXIT", "$2", "DecideCommit["),
+    C8_BEFORE_PHASE_TWO_IS_SENT(LEADER, CARRIED, Locations.POST, "AT ENTRY", "$1", "verb=COMMIT"),
+    C8_ORDER_GIVEN_TO_A_POLL(LEADER, CARRIED, Locations.POLL, "AT EXIT", "$!", "action=commit"),
+    C9_POLL_RESULTS_RECEIVED(LEADER, CARRIED, Locations.POLL, "AT ENTRY", "$1", "result=done"),
+    C9_ACKNOWLEDGEMENT_RECEIVED(LEADER, CARRIED, Locations.POST, "AT EXIT", "$1", "verb=COMMIT"),
+    C10_BEFORE_AN_ACKNOWLEDGEMENT_IS_APPENDED(LEADER, CARRIED, Locations.GROUP, "AT ENTRY", "$1", "Acknowledge["),
+    C10_ACKNOWLEDGEMENT_APPLIED(LEADER, CARRIED, Locations.APPLY, "AT EXIT", "$2", "Acknowledge["),
+    C10_ABORT_ACKNOWLEDGED(LEADER, ABORTED, Locations.POST, "AT EXIT", "$1", "verb=ABORT"),
     C11_SNAPSHOT_WRITTEN_WITHOUT_ITS_DIGEST(
-            LEADER, SNAPSHOT, Places.SNAPSHOT_FILE, "AT INVOKE computeAndSaveMd5ForFile", "$1", ""),
-    C11_SNAPSHOT_WRITTEN_AND_UNKNOWN(LEADER, SNAPSHOT, Places.PUBLISH, "AT ENTRY", "$1", ""),
-    C11_SNAPSHOT_KNOWN_BEFORE_THE_PURGE(LEADER, SNAPSHOT, Places.PURGE, "AT ENTRY", "$1", ""),
-    C12_WHILE_THE_DECISION_IS_APPLIED(LEADER, CARRIED, Places.APPLY, "AT ENTRY", "$2", "DecideCommit["),
-    F1_BEFORE_THE_FOLLOWER_APPENDS(FOLLOWER, CARRIED, Places.FOLLOWER_APPEND, "AT ENTRY", "$2", "stateMachineLogEntry"),
-    F1_FLUSHED_BEFORE_THE_FOLLOWER_ANSWERS(
-            FOLLOWER, CARRIED, Places.FOLLOWER_ANSWER, "AT EXIT", "$2", "stateMachineLogEntry"),
+            LEADER, SNAPSHOT, Locations.SNAPSHOT_FILE, "AT INVOKE computeAndSaveMd5ForFile", "$1", ""),
+    C11_SNAPSHOT_WRITTEN_AND_UNKNOWN(LEADER, SNAPSHOT, Locations.PUBLISH, "AT ENTRY", "$1", ""),
+    C11_SNAPSHOT_KNOWN_BEFORE_THE_PURGE(LEADER, SNAPSHOT, Locations.PURGE, "AT ENTRY", "$1", ""),
+    C12_WHILE_THE_DECISION_IS_APPLIED(LEADER, CARRIED, Locations.APPLY, "AT ENTRY", "$2", "DecideCommit["),
+    F1_BEFORE_THE_FOLLOWER_APPENDS(FOLLOWER, CARRIED, Locations.FOLLOWER_APPEND, "AT ENTRY", "$2", "stateMachineLogEntry"),
+    F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS(
+            FOLLOWER, CARRIED, Locations.FOLLOWER_RESPONSE, "AT EXIT", "$2", "stateMachineLogEntry"),
 
-    P1_BEFORE_THE_WORK(BANK_B, CARRIED, Places.OPEN, "AT EXIT", "$1", ""),
-    P2_WORKED_AND_NOT_PREPARED(BANK_B, CARRIED, Places.PREPARE, "AT ENTRY", "$1", ""),
-    P4_PREPARED_AND_NOT_VOTED(BANK_B, CARRIED, Places.PREPARE, "AT EXIT", "$1", ""),
-    P4_ASKED_FOR_ITS_VOTE(BANK_B, BEGUN, Places.ORDER, "AT ENTRY", "$1", "PREPARE"),
-    P5_ORDER_POLLED_AND_NOT_EXECUTED(BANK_B, CARRIED, Places.EXECUTE, "AT ENTRY", "$1", "action=commit"),
-    P5_TOLD_TO_COMMIT(BANK_B, CARRIED, Places.COMMIT, "AT ENTRY", "$1", ""),
-    P6_COMMITTED_AND_NOT_ACKNOWLEDGED(BANK_B, CARRIED, Places.COMMIT, "AT EXIT", "$1", ""),
-    P6_ORDER_EXECUTED_AND_NOT_REPORTED(BANK_B, CARRIED, Places.EXECUTE, "AT EXIT", "$1", "action=commit"),
-    P7_TOLD_TO_ABORT(BANK_B, ABORTED, Places.ROLL_BACK, "AT ENTRY", "$1", ""),
-    P7_ROLLED_BACK_WITHOUT_A_TOMBSTONE(BANK_B, ABORTED, Places.TOMBSTONE, "AT ENTRY", "$1", ""),
-    P7_ABORTED_AND_NOT_ACKNOWLEDGED(BANK_B, ABORTED, Places.TOMBSTONE, "AT EXIT", "$1", ""),
+    P1_BEFORE_THE_WORK(BANK_B, CARRIED, Locations.OPEN, "AT EXIT", "$1", ""),
+    P2_WORKED_AND_NOT_PREPARED(BANK_B, CARRIED, Locations.PREPARE, "AT ENTRY", "$1", ""),
+    P4_PREPARED_AND_NOT_VOTED(BANK_B, CARRIED, Locations.PREPARE, "AT EXIT", "$1", ""),
+    P4_VOTE_REQUESTED(BANK_B, BEGUN, Locations.ORDER, "AT ENTRY", "$1", "PREPARE"),
+    P5_ORDER_POLLED_AND_NOT_EXECUTED(BANK_B, CARRIED, Locations.EXECUTE, "AT ENTRY", "$1", "action=commit"),
+    P5_COMMIT_RECEIVED(BANK_B, CARRIED, Locations.COMMIT, "AT ENTRY", "$1", ""),
+    P6_COMMITTED_AND_NOT_ACKNOWLEDGED(BANK_B, CARRIED, Locations.COMMIT, "AT EXIT", "$1", ""),
+    P6_ORDER_EXECUTED_AND_NOT_REPORTED(BANK_B, CARRIED, Locations.EXECUTE, "AT EXIT", "$1", "action=commit"),
+    P7_ABORT_RECEIVED(BANK_B, ABORTED, Locations.ROLL_BACK, "AT ENTRY", "$1", ""),
+    P7_ROLLED_BACK_WITHOUT_A_TOMBSTONE(BANK_B, ABORTED, Locations.TOMBSTONE, "AT ENTRY", "$1", ""),
+    P7_ABORTED_AND_NOT_ACKNOWLEDGED(BANK_B, ABORTED, Locations.TOMBSTONE, "AT EXIT", "$1", ""),
 
-    I1_BEGUN(TRANSFER_SERVICE, TRANSFER, Places.INITIATE, "AT EXIT", "$1", ""),
-    I1_SOME_WORK_IS_DONE(TRANSFER_SERVICE, TRANSFER, Places.BOOK, "AT EXIT", "$1", ""),
-    I1_BEFORE_THE_COMMIT_IS_SENT(TRANSFER_SERVICE, TRANSFER, Places.ASK_FOR_COMMIT, "AT ENTRY", "$1", ""),
-    I1_COMMITTED_AND_NOBODY_TOLD(TRANSFER_SERVICE, TRANSFER, Places.ASK_FOR_COMMIT, "AT EXIT", "$1", "");
+    I1_BEGUN(TRANSFER_SERVICE, TRANSFER, Locations.INITIATE, "AT EXIT", "$1", ""),
+    I1_SOME_WORK_IS_DONE(TRANSFER_SERVICE, TRANSFER, Locations.BOOK, "AT EXIT", "$1", ""),
+    I1_BEFORE_THE_COMMIT_IS_SENT(TRANSFER_SERVICE, TRANSFER, Locations.REQUEST_COMMIT, "AT ENTRY", "$1", ""),
+    I1_COMMITTED_AND_NOT_REPORTED(TRANSFER_SERVICE, TRANSFER, Locations.REQUEST_COMMIT, "AT EXIT", "$1", "");
 
     private final Victim victim;
-    private final Manner manner;
+    private final Workload workload;
     private final String place;
     private final String location;
     private final String seen;
     private final String part;
 
-    CrashPoint(Victim victim, Manner manner, String place, String location, String seen, String part) {
+    CrashPoint(Victim victim, Workload workload, String place, String location, String seen, String part) {
         this.victim = victim;
-        this.manner = manner;
+        this.workload = workload;
         this.place = place;
         this.location = location;
         this.seen = seen;
@@ -82,7 +82,7 @@ enum CrashPoint {
     }
 
     /** The workload that makes a thread reach the point. */
-    enum Manner {
+    enum Workload {
         /** Writes at both banks and commits with a branch list that contains their votes. */
         CARRIED,
         /** Begins, writes, enlists without votes and commits, which forces a voting round. */
@@ -99,37 +99,37 @@ enum CrashPoint {
         return victim;
     }
 
-    Manner manner() {
-        return manner;
+    Workload workload() {
+        return workload;
     }
 
     /** The points that every build tests with a kill. Testing all of them would take too long. */
     static final Set<CrashPoint> IN_EVERY_BUILD = EnumSet.of(
             C6_DECISION_APPENDED_ON_THE_LEADER_ALONE,
             C7_DECISION_APPLIED_BEFORE_THE_REPLY,
-            F1_FLUSHED_BEFORE_THE_FOLLOWER_ANSWERS,
+            F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS,
             P4_PREPARED_AND_NOT_VOTED,
             P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
             I1_BEFORE_THE_COMMIT_IS_SENT);
 
     /** Whether the appended entry must stay on the leader, without reaching any follower. */
     boolean isAlone() {
-        return location.equals("AT EXIT") && place.equals(Places.LOG);
+        return location.equals("AT EXIT") && place.equals(Locations.LOG);
     }
 
     /** Returns whether the transaction must commit, or empty if either outcome is valid. */
-    Optional<Boolean> expected(Way way) {
-        if (manner == ABORTED) {
+    Optional<Boolean> expected(FailureMode failureMode) {
+        if (workload == ABORTED) {
             return Optional.of(false);
         }
         return switch (this) {
             case C7_DECISION_APPLIED_BEFORE_THE_REPLY,
                     C8_BEFORE_PHASE_TWO_IS_SENT,
                     C8_ORDER_GIVEN_TO_A_POLL,
-                    C9_RESULTS_CAME_WITH_A_POLL,
+                    C9_POLL_RESULTS_RECEIVED,
                     P5_ORDER_POLLED_AND_NOT_EXECUTED,
                     P6_ORDER_EXECUTED_AND_NOT_REPORTED,
-                    C9_AN_ACKNOWLEDGEMENT_HAS_COME,
+                    C9_ACKNOWLEDGEMENT_RECEIVED,
                     C10_BEFORE_AN_ACKNOWLEDGEMENT_IS_APPENDED,
                     C10_ACKNOWLEDGEMENT_APPLIED,
                     C11_SNAPSHOT_WRITTEN_WITHOUT_ITS_DIGEST,
@@ -137,12 +137,12 @@ enum CrashPoint {
                     C11_SNAPSHOT_KNOWN_BEFORE_THE_PURGE,
                     C12_WHILE_THE_DECISION_IS_APPLIED,
                     F1_BEFORE_THE_FOLLOWER_APPENDS,
-                    F1_FLUSHED_BEFORE_THE_FOLLOWER_ANSWERS,
-                    P5_TOLD_TO_COMMIT,
+                    F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS,
+                    P5_COMMIT_RECEIVED,
                     P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
-                    I1_COMMITTED_AND_NOBODY_TOLD -> Optional.of(true);
+                    I1_COMMITTED_AND_NOT_REPORTED -> Optional.of(true);
             case P1_BEFORE_THE_WORK, P2_WORKED_AND_NOT_PREPARED, P4_PREPARED_AND_NOT_VOTED ->
-                way == Way.PAUSE ? Optional.empty() : Optional.of(false);
+                failureMode == FailureMode.PAUSE ? Optional.empty() : Optional.of(false);
             default -> Optional.empty();
         };
     }
@@ -152,7 +152,7 @@ enum CrashPoint {
         return """
                 RULE %s
                 %s
-                HELPER dev.concordat.verification.chaos.crash.agent.Trapdoor
+                HELPER dev.concordat.verification.chaos.crash.agent.CrashPointHelper
                 %s
                 IF reached("%s", %s, "%s")
                 DO throw new java.lang.IllegalStateException("crash point %s")
@@ -161,7 +161,7 @@ enum CrashPoint {
     }
 
     /** The classes and methods of the points, in Byteman syntax. */
-    private static final class Places {
+    private static final class Locations {
         static final String COORDINATOR = "CLASS dev.concordat.coordinator.";
         static final String PARTICIPANT = "CLASS dev.concordat.participant.";
         static final String GROUP = COORDINATOR + "runtime.GroupCommit\nMETHOD append(java.util.List)";
@@ -169,7 +169,7 @@ enum CrashPoint {
                 + "METHOD appendEntryImpl\nBIND carried:Object = $2 == null ? null : $2.getStateMachineContext()";
         static final String APPENDED = "carried";
         static final String APPLY = COORDINATOR + "log.Replica\nMETHOD apply";
-        static final String ROUND = COORDINATOR + "dispatch.PrepareRound\nMETHOD ask";
+        static final String ROUND = COORDINATOR + "dispatch.PrepareRound\nMETHOD requestVotes";
         static final String POST = COORDINATOR + "dispatch.poll.RoutingGateway\nMETHOD post";
         static final String POLL = COORDINATOR + "dispatch.poll.OpenPolls\nMETHOD poll";
         static final String EXECUTE = PARTICIPANT + "internal.delivery.OrderExecutor\nMETHOD execute";
@@ -178,17 +178,17 @@ enum CrashPoint {
         static final String PURGE =
                 "CLASS org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog\nMETHOD purgeImpl";
         static final String FOLLOWER_APPEND = COORDINATOR + "log.raft.DurableAppends\nMETHOD append";
-        static final String FOLLOWER_ANSWER = COORDINATOR + "log.raft.DurableAppends\nMETHOD confirmed";
+        static final String FOLLOWER_RESPONSE = COORDINATOR + "log.raft.DurableAppends\nMETHOD requireDurable";
         static final String OPEN = PARTICIPANT + "internal.jdbc.BranchTransaction\nMETHOD open";
         static final String PREPARE = PARTICIPANT + "internal.jdbc.postgresql.PostgresBranch\nMETHOD prepare";
         static final String ORDER = PARTICIPANT + "internal.jdbc.JdbcResource\nMETHOD carryOut";
         static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
         static final String ROLL_BACK = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD rollBack";
-        static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD leaveTombstone";
+        static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD writeTombstone";
         static final String INITIATE = PARTICIPANT + "internal.initiator.Initiator\nMETHOD begin";
-        static final String ASK_FOR_COMMIT = PARTICIPANT + "internal.client.CoordinatorClient\nMETHOD commit";
-        static final String BOOK = "CLASS dev.concordat.sample.transfer.Teller\nMETHOD book";
+        static final String REQUEST_COMMIT = PARTICIPANT + "internal.client.CoordinatorClient\nMETHOD commit";
+        static final String BOOK = "CLASS dev.concordat.sample.transfer.BankGateway\nMETHOD postEntry";
 
-        private Places() {}
+        private Locations() {}
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.crash;
 
 import dev.concordat.verification.chaos.host.FaultControl;
-import dev.concordat.verification.chaos.host.Guard;
+import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.support.JavaProcess;
@@ -20,25 +20,25 @@ final class Disks implements AutoCloseable {
 
     private static final String DATABASE = "db";
 
-    private final Guard guard = new Guard();
+    private final CleanupGuard cleanupGuard = new CleanupGuard();
     private final Map<String, LoopDisk> byName = new TreeMap<>();
     private final Map<String, FaultControl> faults = new TreeMap<>();
 
     /** Creates the disks in the given directory, for the database server and the named coordinators. */
-    Disks(Path directory, List<String> nodes, boolean lies) {
+    Disks(Path directory, List<String> nodes, boolean ignoresFsync) {
         Tools tools = Tools.compile(directory.resolve("tools"));
-        make(tools, directory, DATABASE);
+        create(tools, directory, DATABASE);
         for (String node : nodes) {
-            make(tools, directory, node);
-            if (lies) {
-                control(node).pretendFlush();
+            create(tools, directory, node);
+            if (ignoresFsync) {
+                control(node).skipFlush();
             }
         }
     }
 
-    private void make(Tools tools, Path directory, String name) {
-        LoopDisk disk = LoopDisk.make(
-                tools, directory.resolve(name + ".image"), directory.resolve(name + ".disk"), MEGABYTES, guard);
+    private void create(Tools tools, Path directory, String name) {
+        LoopDisk disk = LoopDisk.create(
+                tools, directory.resolve(name + ".image"), directory.resolve(name + ".disk"), MEGABYTES, cleanupGuard);
         byName.put(name, disk);
         faults.put(name, new FaultControl(tools, directory.resolve(name + ".faults"), disk.path()));
     }
@@ -97,12 +97,12 @@ final class Disks implements AutoCloseable {
     /** Frees the space on the database's disk and removes its flush faults. */
     void heal() {
         faultsOfDatabase().heal();
-        ofDatabase().empty();
+        ofDatabase().removeFiller();
     }
 
     @Override
     public void close() {
-        guard.close();
+        cleanupGuard.close();
     }
 
     private LoopDisk disk(String name) {

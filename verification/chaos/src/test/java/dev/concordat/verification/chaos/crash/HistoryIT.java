@@ -10,7 +10,7 @@ import dev.concordat.verification.chaos.oracle.DirectLoad;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.oracle.HistoryCheck;
 import dev.concordat.verification.chaos.oracle.HistoryFiles;
-import dev.concordat.verification.chaos.oracle.Pause;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.StubParticipant;
 import dev.concordat.verification.chaos.oracle.TransferLoad;
 import dev.concordat.verification.support.JavaProcess;
@@ -40,23 +40,23 @@ class HistoryIT {
     /** Lives as long as this JVM, because a transaction that a client abandons is delivered to it at the deadline. */
     private static final StubParticipant STUB = new StubParticipant("127.0.0.1");
 
-    private final Rig rig = SharedRig.get();
+    private final CrashFixture crashFixture = SharedCrashFixture.get();
 
     @Test
     void concurrentHistoryIsLinearizableAndMatchesBalances() throws IOException {
-        Path directory = Files.createDirectories(rig.stack().logs().resolve("history"));
+        Path directory = Files.createDirectories(crashFixture.stack().logs().resolve("history"));
         try (History history = new History(directory.resolve("calls.jsonl"))) {
-            CoordinatorClient coordinators = rig.coordinators(history);
-            TransferLoad transfers = new TransferLoad(rig.stack().transfer().url(), history, new Availability());
+            CoordinatorClient coordinators = crashFixture.coordinators(history);
+            TransferLoad transfers = new TransferLoad(crashFixture.stack().transfer().url(), history, new Availability());
             DirectLoad direct = new DirectLoad(coordinators, STUB, new Availability());
-            var before = rig.books().byAccount();
+            var before = crashFixture.books().balances();
 
             AtomicBoolean more = new AtomicBoolean(true);
             CompletableFuture<Void> asking = CompletableFuture.allOf(
-                    Scene.meanwhile(() -> run(() -> direct.run(CLIENTS, SEED, more::get))),
-                    Scene.meanwhile(() -> run(() -> transfers.run(CLIENTS, SEED, more::get))));
+                    ScenarioSteps.async(() -> run(() -> direct.run(CLIENTS, SEED, more::get))),
+                    ScenarioSteps.async(() -> run(() -> transfers.run(CLIENTS, SEED, more::get))));
             try {
-                Pause.millis(1_000);
+                Sleep.millis(1_000);
                 disturb();
                 // A busy machine has done little by now, and a short history proves nothing.
                 await().atMost(LIMIT)
@@ -66,34 +66,34 @@ class HistoryIT {
                 more.set(false);
             }
             asking.join();
-            rig.heal();
+            crashFixture.heal();
 
-            List<String> wrong = new ArrayList<>();
-            transfers.settle(LIMIT).forEach(key -> wrong.add("no final answer to the transfer " + key));
-            wrong.addAll(rig.judge().judgeBooks());
-            wrong.addAll(BankCheck.of(before, transfers.transfers(), rig.books().byAccount()));
-            wrong.addAll(STUB.branches().contradictions());
+            List<String> violations = new ArrayList<>();
+            transfers.settle(LIMIT).forEach(key -> violations.add("no final answer to the transfer " + key));
+            violations.addAll(crashFixture.verifier().verifyLedgers());
+            violations.addAll(BankCheck.of(before, transfers.transfers(), crashFixture.books().balances()));
+            violations.addAll(STUB.branches().contradictions());
             history.all().forEach((transaction, seen) -> HistoryCheck.of(seen)
-                    .forEach(sentence -> wrong.add(transaction + ": " + sentence)));
+                    .forEach(violation -> violations.add(transaction + ": " + violation)));
             HistoryFiles.writeApi(directory, history);
 
-            assertThat(wrong).isEmpty();
+            assertThat(violations).isEmpty();
             assertThat(history.all()).hasSizeGreaterThan(ENOUGH);
         }
     }
 
     private void disturb() {
-        JavaProcess stopped = rig.leader();
-        Rig.signal("STOP", stopped);
-        await().atMost(LIMIT).until(() -> rig.isLedByAnotherThan(stopped));
-        Pause.millis(1_000);
-        Rig.signal("CONT", stopped);
-        Pause.millis(2_000);
+        JavaProcess stopped = crashFixture.leader();
+        CrashFixture.signal("STOP", stopped);
+        await().atMost(LIMIT).until(() -> crashFixture.isLedByAnotherThan(stopped));
+        Sleep.millis(1_000);
+        CrashFixture.signal("CONT", stopped);
+        Sleep.millis(2_000);
 
-        JavaProcess killed = rig.leader();
+        JavaProcess killed = crashFixture.leader();
         killed.kill();
-        await().atMost(LIMIT).until(() -> rig.isLedByAnotherThan(killed));
-        Pause.millis(2_000);
+        await().atMost(LIMIT).until(() -> crashFixture.isLedByAnotherThan(killed));
+        Sleep.millis(2_000);
     }
 
     private static Void run(Runnable clients) {

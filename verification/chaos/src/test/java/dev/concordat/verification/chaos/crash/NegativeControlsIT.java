@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Negative controls: each of seven mutants must be detected by its scenario, or the scenarios prove nothing. A mutant
  * is created by an agent rule or by a disk that skips flushes. The unmodified build passes each scenario, here or in
- * {@link RowsIT}. The test takes minutes, so a default build skips it.
+ * {@link FaultMatrixIT}. The test takes minutes, so a default build skips it.
  */
 @EnabledIfSystemProperty(named = "crash.ways", matches = "all")
 class NegativeControlsIT {
 
     private static final Duration RETENTION = Duration.ofSeconds(8);
-    private static final Setup FORGETFUL = Setup.USUAL
+    private static final Setup SHORT_RETENTION = Setup.DEFAULT
             .with("--concordat.max-lifetime=" + RETENTION)
             .with("--concordat.outcome-retention=" + RETENTION);
 
@@ -30,35 +30,35 @@ class NegativeControlsIT {
      *
      * @param name the display name
      * @param setup the setup that injects the defect
-     * @param row the scenario that must detect it
+     * @param scenario the scenario that must detect it
      * @param property the property that the scenario must report as violated
      */
-    record Broken(String name, Setup setup, Consumer<Rig> row, String property) {
+    record Mutant(String name, Setup setup, Consumer<CrashFixture> scenario, String property) {
         @Override
         public String toString() {
             return name;
         }
     }
 
-    static Stream<Broken> builds() {
+    static Stream<Mutant> builds() {
         return Stream.of(
-                new Broken("flushes are pretended", Setup.USUAL.withLyingDisks(), NegativeControlsIT::powerCut, "S5"),
-                new Broken(
+                new Mutant("flushes are pretended", Setup.DEFAULT.withDisksIgnoringFsync(), NegativeControlsIT::powerCut, "S5"),
+                new Mutant(
                         "the fence is off",
-                        Setup.USUAL.brokenBy("""
+                        Setup.DEFAULT.withMutation("""
                         RULE an abort of what is not prepared counts as done, without a tombstone
                         CLASS dev.concordat.participant.internal.branch.PhaseTwoPlan
-                        METHOD fenced
+                        METHOD onFenceLookup
                         AT ENTRY
                         IF $1 == null AND $0.order == dev.concordat.participant.branch.Order.ABORT
                         DO $1 = dev.concordat.participant.internal.branch.FenceKind.TOMBSTONE
                         ENDRULE
                         """),
-                        rig -> new ParticipantRows(rig).workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED),
+                        crashFixture -> new ParticipantScenarios(crashFixture).workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED),
                         "S11"),
-                new Broken(
+                new Mutant(
                         "commits are over, and forgotten, when they are decided",
-                        FORGETFUL.brokenBy("""
+                        SHORT_RETENTION.withMutation("""
                         RULE no branch counts as open
                         CLASS dev.concordat.coordinator.transaction.Branches
                         METHOD anyOpen
@@ -67,11 +67,11 @@ class NegativeControlsIT {
                         DO RETURN false
                         ENDRULE
                         """),
-                        NegativeControlsIT::longAbsence,
+                        NegativeControlsIT::longOutage,
                         "S1"),
-                new Broken(
+                new Mutant(
                         "a branch is prepared without a guard",
-                        Setup.USUAL.brokenBy("""
+                        Setup.DEFAULT.withMutation("""
                         RULE nothing goes before PREPARE
                         CLASS dev.concordat.participant.internal.jdbc.postgresql.GuardedPrepare
                         METHOD sql
@@ -80,24 +80,24 @@ class NegativeControlsIT {
                         DO RETURN "prepare transaction '" + $1.format() + "'"
                         ENDRULE
                         """),
-                        rig -> new DatabaseRows(rig).theWorkHasFailedUnseen(),
+                        crashFixture -> new DatabaseScenarios(crashFixture).undetectedWorkFailure(),
                         "S4"),
-                new Broken(
+                new Mutant(
                         "the marker is not looked at",
-                        Setup.USUAL.brokenBy("""
+                        Setup.DEFAULT.withMutation("""
                         RULE what is not prepared counts as committed
                         CLASS dev.concordat.participant.internal.branch.PhaseTwoPlan
-                        METHOD fenced
+                        METHOD onFenceLookup
                         AT ENTRY
                         IF $1 == null AND $0.order == dev.concordat.participant.branch.Order.COMMIT
                         DO $1 = dev.concordat.participant.internal.branch.FenceKind.WORK
                         ENDRULE
                         """),
-                        rig -> new DatabaseRows(rig).endedByHand(false),
+                        crashFixture -> new DatabaseScenarios(crashFixture).completedManually(false),
                         "S6"),
-                new Broken(
+                new Mutant(
                         "a leader does not ask whether it leads",
-                        Setup.USUAL.brokenBy("""
+                        Setup.DEFAULT.withMutation("""
                         RULE every read counts as confirmed
                         CLASS org.apache.ratis.server.impl.ReadIndexHeartbeats
                         METHOD addAppendEntriesListener
@@ -106,59 +106,59 @@ class NegativeControlsIT {
                         DO RETURN null
                         ENDRULE
                         """),
-                        rig -> new CoordinatorRows(rig).aLeaderThatStoodStillTellsNothingOld(20),
+                        crashFixture -> new CoordinatorScenarios(crashFixture).pausedLeaderServesNoStaleReads(20),
                         "S14"),
-                new Broken(
+                new Mutant(
                         "reads do not ask the leader",
-                        Setup.USUAL.brokenBy("""
+                        Setup.DEFAULT.withMutation("""
                         RULE a node answers from its own state
-                        CLASS dev.concordat.coordinator.log.raft.Reading
+                        CLASS dev.concordat.coordinator.log.raft.LinearizableReader
                         METHOD read
                         AT ENTRY
                         IF true
                         DO RETURN java.util.concurrent.CompletableFuture.completedFuture($0.replica.applied().state())
                         ENDRULE
                         """),
-                        rig -> new CoordinatorRows(rig).readsAreRecent(200),
+                        crashFixture -> new CoordinatorScenarios(crashFixture).readsAreRecent(200),
                         "S14"));
     }
 
     @ParameterizedTest
     @MethodSource("builds")
     @Timeout(600)
-    void scenarioDetectsItsMutant(Broken broken) {
-        needsRootIf(broken.setup().disks());
-        try (Rig rig = new Rig(broken.setup())) {
-            assertThatThrownBy(() -> broken.row().accept(rig))
+    void scenarioDetectsItsMutant(Mutant mutant) {
+        needsRootIf(mutant.setup().disks());
+        try (CrashFixture crashFixture = new CrashFixture(mutant.setup())) {
+            assertThatThrownBy(() -> mutant.scenario().accept(crashFixture))
                     .isInstanceOf(Violation.class)
-                    .hasMessageContaining(broken.property());
+                    .hasMessageContaining(mutant.property());
         }
     }
 
     @Test
     void unmodifiedBuildKeepsAcknowledgedDecisionsAfterPowerLoss() {
         needsRootIf(true);
-        try (Rig rig = new Rig(Setup.USUAL.withDisks())) {
-            powerCut(rig);
+        try (CrashFixture crashFixture = new CrashFixture(Setup.DEFAULT.withDisks())) {
+            powerCut(crashFixture);
         }
     }
 
     @Test
     void unmodifiedBuildRetainsCommitsWithUndeliveredBranches() {
-        try (Rig rig = new Rig(FORGETFUL)) {
-            longAbsence(rig);
+        try (CrashFixture crashFixture = new CrashFixture(SHORT_RETENTION)) {
+            longOutage(crashFixture);
         }
     }
 
-    private static void powerCut(Rig rig) {
-        new DiskRows(rig).allLosePowerAfterTheirAnswers(10);
+    private static void powerCut(CrashFixture crashFixture) {
+        new DiskScenarios(crashFixture).powerLossAfterResponses(10);
     }
 
-    private static void longAbsence(Rig rig) {
-        new ParticipantRows(rig).aBranchIsAwayForLongerThanTheRetention(RETENTION);
+    private static void longOutage(CrashFixture crashFixture) {
+        new ParticipantScenarios(crashFixture).outageLongerThanRetention(RETENTION);
     }
 
     private static void needsRootIf(boolean disks) {
-        assumeTrue(!disks || DiskNeeds.MISSING.isEmpty(), DiskNeeds::text);
+        assumeTrue(!disks || DiskPrerequisites.MISSING.isEmpty(), DiskPrerequisites::text);
     }
 }

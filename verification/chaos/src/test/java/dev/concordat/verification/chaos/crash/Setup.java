@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The configuration of a {@link Rig}.
+ * The configuration of a {@link CrashFixture}.
  *
  * @param rules agent rules in addition to those of the crash points
  * @param disks whether each coordinator gets its own disk, which requires root
- * @param lies whether these disks only pretend to flush
+ * @param ignoresFsync whether these disks only pretend to flush
  * @param arguments additional arguments for each coordinator
  */
-record Setup(List<String> rules, boolean disks, boolean lies, List<String> arguments) {
+record Setup(List<String> rules, boolean disks, boolean ignoresFsync, List<String> arguments) {
 
-    static final Setup USUAL = new Setup(List.of(), false, false, List.of());
+    static final Setup DEFAULT = new Setup(List.of(), false, false, List.of());
 
     Setup {
         rules = List.copyOf(rules);
@@ -21,10 +21,10 @@ record Setup(List<String> rules, boolean disks, boolean lies, List<String> argum
     }
 
     Setup withDisks() {
-        return new Setup(rules, true, lies, arguments);
+        return new Setup(rules, true, ignoresFsync, arguments);
     }
 
-    Setup withLyingDisks() {
+    Setup withDisksIgnoringFsync() {
         return new Setup(rules, true, true, arguments);
     }
 
@@ -32,11 +32,11 @@ record Setup(List<String> rules, boolean disks, boolean lies, List<String> argum
         return new Setup(
                 rules,
                 disks,
-                lies,
+                ignoresFsync,
                 Stream.concat(arguments.stream(), Stream.of(argument)).toList());
     }
 
-    Setup brokenBy(String rule) {
-        return new Setup(List.of(rule), disks, lies, arguments);
+    Setup withMutation(String rule) {
+        return new Setup(List.of(rule), disks, ignoresFsync, arguments);
     }
 }

@@ -12,16 +12,16 @@ final class Violation extends AssertionError {
     }
 
     /** Throws if the list contains a violation. */
-    static void unlessEmpty(List<String> wrong) {
-        if (!wrong.isEmpty()) {
-            throw new Violation(String.join("; ", wrong));
+    static void unlessEmpty(List<String> violations) {
+        if (!violations.isEmpty()) {
+            throw new Violation(String.join("; ", violations));
         }
     }
 
     /** Throws if the condition is false. */
-    static void unless(boolean holds, String wrong) {
+    static void unless(boolean holds, String violations) {
         if (!holds) {
-            throw new Violation(wrong);
+            throw new Violation(violations);
         }
     }
 }

@@ -11,9 +11,9 @@ class BankCheckTest {
 
     private static final Map<String, Long> INITIAL = Map.of("bank-a/1", 100L, "bank-b/1", 100L, "bank-b/2", 100L);
     private static final List<Transfer> HISTORY = List.of(
-            transfer(Transfer.Fate.MOVED, "bank-a/1", "bank-b/1", 30),
-            transfer(Transfer.Fate.NOT_MOVED, "bank-a/1", "bank-b/1", 500),
-            transfer(Transfer.Fate.UNKNOWN, "bank-b/1", "bank-b/2", 5));
+            transfer(Transfer.Outcome.MOVED, "bank-a/1", "bank-b/1", 30),
+            transfer(Transfer.Outcome.NOT_MOVED, "bank-a/1", "bank-b/1", 500),
+            transfer(Transfer.Outcome.UNKNOWN, "bank-b/1", "bank-b/2", 5));
 
     @Test
     void acceptsEitherOutcomeOfAnUnknownTransfer() {
@@ -24,14 +24,14 @@ class BankCheckTest {
     @Test
     void detectsCreatedOrLostMoney() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 130, 105)))
-                .anyMatch(sentence -> sentence.contains("305 cents, not 300"));
+                .anyMatch(violation -> violation.contains("305 cents, not 300"));
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 125, 100))).isNotEmpty();
     }
 
     @Test
     void detectsAcknowledgedTransferWithoutEffect() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(100, 100, 100)))
-                .anyMatch(sentence -> sentence.contains("bank-a/1 holds 100 cents, and by the answers 70 to 70"));
+                .anyMatch(violation -> violation.contains("bank-a/1 holds 100 cents, and by the answers 70 to 70"));
     }
 
     @Test
@@ -55,7 +55,7 @@ class BankCheckTest {
         return Map.of("bank-a/1", a1, "bank-b/1", b1, "bank-b/2", b2);
     }
 
-    private static Transfer transfer(Transfer.Fate fate, String from, String to, long cents) {
-        return new Transfer(0, 1, fate, from, to, cents);
+    private static Transfer transfer(Transfer.Outcome outcome, String from, String to, long cents) {
+        return new Transfer(0, 1, outcome, from, to, cents);
     }
 }

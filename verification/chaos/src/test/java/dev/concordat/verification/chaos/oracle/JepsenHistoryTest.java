@@ -15,10 +15,10 @@ class JepsenHistoryTest {
 
     private static final List<List<Observation>> HISTORY = List.of(
             List.of(
-                    new Observation("01A", Operation.COMMIT, "n1", 0, 30, Seen.UNKNOWN, ""),
-                    new Observation("01A", Operation.GET, "n2", 10, 20, Seen.ABSENT, ""),
-                    new Observation("01A", Operation.COMMIT, "n2", 40, 50, Seen.COMMITTED, "")),
-            List.of(new Observation("01B", Operation.ABORT, "n3", 25, 35, Seen.REFUSED, "")));
+                    new Observation("01A", Operation.COMMIT, "n1", 0, 30, ObservedResult.UNKNOWN, ""),
+                    new Observation("01A", Operation.GET, "n2", 10, 20, ObservedResult.ABSENT, ""),
+                    new Observation("01A", Operation.COMMIT, "n2", 40, 50, ObservedResult.COMMITTED, "")),
+            List.of(new Observation("01B", Operation.ABORT, "n3", 25, 35, ObservedResult.REFUSED, "")));
 
     @Test
     void formatsEachOperationAsAJepsenEdnLine() {

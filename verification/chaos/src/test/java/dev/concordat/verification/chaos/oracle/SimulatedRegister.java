@@ -15,7 +15,7 @@ final class SimulatedRegister {
     enum Fault {
         NONE,
         /** Returns the previous state for a read. */
-        STALE_LOOK,
+        STALE_READ,
         /** Lets a later abort overwrite a commit. */
         SECOND_DECISION,
         /** Loses a begun transaction. */
@@ -31,8 +31,8 @@ final class SimulatedRegister {
     private final RandomGenerator random;
     private final Fault fault;
     private final List<Observation> seen = new ArrayList<>();
-    private Seen state = Seen.ABSENT;
-    private Seen before = Seen.ABSENT;
+    private ObservedResult state = ObservedResult.ABSENT;
+    private ObservedResult before = ObservedResult.ABSENT;
 
     private record Planned(Operation operation, long invoked, long effect, long returned) {}
 
@@ -55,7 +55,7 @@ final class SimulatedRegister {
             planned.add(new Planned(register.operation(), invoked, effect, effect + random.nextLong(12)));
         }
         planned.sort(Comparator.comparingLong(Planned::effect));
-        planned.forEach(register::play);
+        planned.forEach(register::execute);
         return register.seen;
     }
 
@@ -68,78 +68,78 @@ final class SimulatedRegister {
         };
     }
 
-    private void play(Planned call) {
-        if (state == Seen.ACTIVE && random.nextInt(12) == 0) {
-            become(Seen.ABORTED);
+    private void execute(Planned call) {
+        if (state == ObservedResult.ACTIVE && random.nextInt(12) == 0) {
+            become(ObservedResult.ABORTED);
         }
         if (call.operation() != Operation.BEGIN && random.nextInt(8) == 0) {
             refusedOrLost(call);
             return;
         }
-        note(call, call.returned(), answer(call.operation()));
+        note(call, call.returned(), respond(call.operation()));
     }
 
     private void refusedOrLost(Planned call) {
         if (random.nextBoolean()) {
             if (fault == Fault.REFUSED_BUT_DONE) {
-                answer(call.operation());
+                respond(call.operation());
             }
-            note(call, call.returned(), Seen.REFUSED);
+            note(call, call.returned(), ObservedResult.REFUSED);
             return;
         }
         if (random.nextBoolean()) {
-            answer(call.operation());
+            respond(call.operation());
         }
         // The client may give up before or after the call takes effect.
-        note(call, call.invoked() + random.nextLong(30), Seen.UNKNOWN);
+        note(call, call.invoked() + random.nextLong(30), ObservedResult.UNKNOWN);
     }
 
-    private Seen answer(Operation operation) {
-        boolean strikes = fault != Fault.NONE && random.nextInt(3) == 0;
+    private ObservedResult respond(Operation operation) {
+        boolean faulty = fault != Fault.NONE && random.nextInt(3) == 0;
         return switch (operation) {
-            case BEGIN -> become(Seen.ACTIVE);
-            case ENLIST -> enlisted(strikes);
-            case COMMIT -> committed(strikes);
-            case ABORT -> aborted(strikes);
-            case GET -> looked(strikes);
+            case BEGIN -> become(ObservedResult.ACTIVE);
+            case ENLIST -> enlisted(faulty);
+            case COMMIT -> committed(faulty);
+            case ABORT -> aborted(faulty);
+            case GET -> read(faulty);
         };
     }
 
-    private Seen enlisted(boolean strikes) {
-        if (strikes && fault == Fault.REOPENED && state.isDecision()) {
-            return become(Seen.ACTIVE);
+    private ObservedResult enlisted(boolean faulty) {
+        if (faulty && fault == Fault.REOPENED && state.isDecision()) {
+            return become(ObservedResult.ACTIVE);
         }
-        if (strikes && fault == Fault.LATE_BRANCH && state.isDecision()) {
-            return Seen.ACTIVE;
+        if (faulty && fault == Fault.LATE_BRANCH && state.isDecision()) {
+            return ObservedResult.ACTIVE;
         }
-        return state.isDecision() ? Seen.DECIDED : state;
+        return state.isDecision() ? ObservedResult.DECIDED : state;
     }
 
-    private Seen committed(boolean strikes) {
-        if (strikes && fault == Fault.LOST_BEGIN && state == Seen.ACTIVE) {
-            return become(Seen.ABSENT);
+    private ObservedResult committed(boolean faulty) {
+        if (faulty && fault == Fault.LOST_BEGIN && state == ObservedResult.ACTIVE) {
+            return become(ObservedResult.ABSENT);
         }
-        return state.isDecision() ? state : become(Seen.COMMITTED);
+        return state.isDecision() ? state : become(ObservedResult.COMMITTED);
     }
 
-    private Seen aborted(boolean strikes) {
-        if (strikes && fault == Fault.SECOND_DECISION) {
-            return become(Seen.ABORTED);
+    private ObservedResult aborted(boolean faulty) {
+        if (faulty && fault == Fault.SECOND_DECISION) {
+            return become(ObservedResult.ABORTED);
         }
-        return state.isDecision() ? state : become(Seen.ABORTED);
+        return state.isDecision() ? state : become(ObservedResult.ABORTED);
     }
 
-    private Seen looked(boolean strikes) {
-        return strikes && fault == Fault.STALE_LOOK ? before : state;
+    private ObservedResult read(boolean faulty) {
+        return faulty && fault == Fault.STALE_READ ? before : state;
     }
 
-    private Seen become(Seen next) {
+    private ObservedResult become(ObservedResult next) {
         before = state;
         state = next;
         return next;
     }
 
-    private void note(Planned call, long returned, Seen answer) {
-        seen.add(new Observation("01J", call.operation(), "n1", call.invoked(), returned, answer, ""));
+    private void note(Planned call, long returned, ObservedResult response) {
+        seen.add(new Observation("01J", call.operation(), "n1", call.invoked(), returned, response, ""));
     }
 }

@@ -108,7 +108,7 @@ class HeldRowsIT {
             StuckMessages.Filter orders = new StuckMessages.Filter(null, "orders");
 
             assertThat(stuck.list(orders, 10))
-                    .extracting(StuckMessages.Stuck::id)
+                    .extracting(StuckMessages.StuckMessage::id)
                     .containsExactly(id);
             assertThat(stuck.retry(new StuckMessages.Filter(id, null))).isOne();
             assertThat(jdbc.queryForList("select id from concordat_outbox where retry_at < '2998-01-01'"))

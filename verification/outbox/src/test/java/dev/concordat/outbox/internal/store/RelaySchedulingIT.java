@@ -139,7 +139,7 @@ class RelaySchedulingIT {
         assertThat(taken.stream()
                         .collect(Collectors.groupingBy(number -> number % keys))
                         .values())
-                .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+                .allSatisfy(keyValues -> assertThat(keyValues).isSorted());
     }
 
     @Test

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.util.List;
 import java.util.function.Supplier;
@@ -22,13 +22,13 @@ public final class BranchAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(BranchAdmission.class);
 
     private final CoordinatorContact contact;
-    private final SlotGate slots;
-    private final Supplier<List<Member>> members;
+    private final SlotAllocator slots;
+    private final Supplier<List<DatabaseEntry>> entries;
 
-    BranchAdmission(CoordinatorContact contact, SlotGate slots, Supplier<List<Member>> members) {
+    BranchAdmission(CoordinatorContact contact, SlotAllocator slots, Supplier<List<DatabaseEntry>> entries) {
         this.contact = contact;
         this.slots = slots;
-        this.members = members;
+        this.entries = entries;
     }
 
     /**
@@ -39,75 +39,75 @@ public final class BranchAdmission {
     @Nullable
     public String refusal(BranchScope scope) {
         String refusal = contact.of(scope.cluster()).refusal();
-        if (refusal != null || members.get().stream().anyMatch(member -> holds(member, scope))) {
+        if (refusal != null || entries.get().stream().anyMatch(entry -> holds(entry, scope))) {
             return refusal;
         }
-        List<DatabaseIdentity> known = members.get().stream()
-                .flatMap(member -> member.database().introduction().stream())
+        List<DatabaseIdentity> identities = entries.get().stream()
+                .flatMap(entry -> entry.database().metadata().stream())
                 .map(ConnectionMetadata::database)
                 .toList();
         // A database that has not been reached yet may have a free slot.
-        return known.isEmpty() || known.size() < members.get().size()
+        return identities.isEmpty() || identities.size() < entries.get().size()
                 ? null
-                : slots.refusal(known, scope.branches().before());
+                : slots.refusal(identities, scope.branches().priorBranchCount());
     }
 
-    private static boolean holds(Member member, BranchScope scope) {
-        return member.database().resource().held().holds(scope.transaction());
+    private static boolean holds(DatabaseEntry entry, BranchScope scope) {
+        return entry.database().resource().held().holds(scope.transaction());
     }
 
     /** Returns whether a new transaction could begin a branch in this database now. */
-    public boolean admits(Member member) {
+    public boolean admits(DatabaseEntry entry) {
         return contact.isOpen()
-                && !member.database().isStandby()
-                && member.database()
-                        .introduction()
-                        .map(known -> slots.admits(known.database()))
+                && !entry.database().isStandby()
+                && entry.database()
+                        .metadata()
+                        .map(metadata -> slots.hasFreeSlot(metadata.database()))
                         .orElse(true);
     }
 
     /** Checks the database and returns its state. The slot gate is updated with the result too. */
-    public Vitals examined(Member member) {
-        ConnectionMetadata known = member.database().introduction().orElse(null);
-        return known == null ? look(member) : slots.look(known.database(), () -> look(member), BranchAdmission::seen);
+    public DatabaseStatus check(DatabaseEntry entry) {
+        ConnectionMetadata metadata = entry.database().metadata().orElse(null);
+        return metadata == null ? scan(entry) : slots.scan(metadata.database(), () -> scan(entry), BranchAdmission::toScanResult);
     }
 
-    private static Vitals look(Member member) {
+    private static DatabaseStatus scan(DatabaseEntry entry) {
         List<String> prepared = null;
         try {
-            Vitals vitals = member.doctor().examine();
-            prepared = vitals.prepared();
-            return vitals;
+            DatabaseStatus databaseStatus = entry.checker().check();
+            prepared = databaseStatus.prepared();
+            return databaseStatus;
         } finally {
-            member.database().saw(prepared);
+            entry.database().recordScan(prepared);
         }
     }
 
     /** Blocks until branches are waiting for slots, then checks the servers on which they wait. */
-    public void lookForSlots() {
+    public void scanOnShortage() {
         try {
             slots.awaitShortage();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return;
         }
-        for (Member member : members.get()) {
+        for (DatabaseEntry entry : entries.get()) {
             try {
-                member.database()
-                        .introduction()
-                        .ifPresent(known -> slots.glance(known.database(), () -> seen(look(member))));
+                entry.database()
+                        .metadata()
+                        .ifPresent(metadata -> slots.scanIfContended(metadata.database(), () -> toScanResult(scan(entry))));
             } catch (DataAccessException e) {
                 // Debug only: this can run 50 times a second, and the periodic database check reports the failure.
                 LOG.debug(
                         "Could not check a database for free prepared transaction slots, dataSource={}",
-                        member.source(),
+                        entry.source(),
                         e);
             }
         }
     }
 
     /** Without any slots there is nothing to wait for: readers and TCC branches work, and a writer is refused when it prepares. */
-    private static SlotGate.Seen seen(Vitals vitals) {
-        return new SlotGate.Seen(vitals.slots() == 0 ? Vitals.UNLIMITED : vitals.slots(), vitals.prepared());
+    private static SlotAllocator.ScanResult toScanResult(DatabaseStatus databaseStatus) {
+        return new SlotAllocator.ScanResult(databaseStatus.slots() == 0 ? DatabaseStatus.UNLIMITED : databaseStatus.slots(), databaseStatus.prepared());
     }
 }

@@ -63,18 +63,18 @@ public final class DataSourceChain {
 
     private static Map<Object, DataSource> targets(AbstractRoutingDataSource routing) {
         Map<Object, DataSource> targets = new LinkedHashMap<>(routing.getResolvedDataSources());
-        DataSource preset = routing.getResolvedDefaultDataSource();
-        if (preset != null) {
-            targets.putIfAbsent("default", preset);
+        DataSource defaultTarget = routing.getResolvedDefaultDataSource();
+        if (defaultTarget != null) {
+            targets.putIfAbsent("default", defaultTarget);
         }
         return targets;
     }
 
     /** Returns the HikariCP pool that a leaf wraps, or else the leaf itself. */
-    static DataSource bottom(DataSource leaf) {
+    static DataSource unwrapPool(DataSource leaf) {
         try {
             return isWrapperFor(leaf, HikariDataSource.class) ? leaf.unwrap(HikariDataSource.class) : leaf;
-        } catch (SQLException | RuntimeException untrue) {
+        } catch (SQLException | RuntimeException ignored) {
             return leaf;
         }
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -32,31 +32,31 @@ public final class DataSourceRegistry implements DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(DataSourceRegistry.class);
 
     private final Databases databases;
-    private final Parts parts;
+    private final ResourceFactory resourceFactory;
     private final Settings settings;
     private final Map<String, DataSourceRole> roles = new LinkedHashMap<>();
     private final CoordinatorContact contact;
     private final BranchAdmission admission;
-    private final PromotionWatch promotions;
-    private final Members members;
-    private final MemberStartup startup;
-    private final Set<Member> examinedEarly = new LinkedHashSet<>();
-    private volatile boolean examined;
-    private volatile BooleanSupplier preparingIsOptional = () -> false;
+    private final PromotionMonitor promotions;
+    private final DatabaseEntries entries;
+    private final DatabaseEntryStartup startup;
+    private final Set<DatabaseEntry> verifiedEarly = new LinkedHashSet<>();
+    private volatile boolean verified;
+    private volatile BooleanSupplier prepareOptional = () -> false;
 
     /**
      * Settings for the registered databases.
      *
      * @param poolSize number of phase-two connections to each database
-     * @param patience longest wait for one of those connections
+     * @param connectionTimeout longest wait for one of those connections
      * @param slots assigns prepared-transaction slots to branches
      * @param maxSilence how long the coordinators may be unreachable before new branches are rejected
      */
-    public record Settings(int poolSize, Duration patience, SlotGate slots, Duration maxSilence) {}
+    public record Settings(int poolSize, Duration connectionTimeout, SlotAllocator slots, Duration maxSilence) {}
 
     /** Creates the resource that finishes the branches of a database. */
     @FunctionalInterface
-    public interface Parts {
+    public interface ResourceFactory {
 
         /**
          * Creates a resource that uses the phase-two connections. {@code connections} is the size of the application's
@@ -72,44 +72,44 @@ public final class DataSourceRegistry implements DisposableBean {
      */
     public DataSourceRegistry(
             Databases databases,
-            Parts parts,
+            ResourceFactory resourceFactory,
             BiConsumer<ParticipatingDatabase, Runnable> start,
             Consumer<ParticipatingDatabase> complete,
             Settings settings) {
         this.databases = databases;
-        this.parts = parts;
-        this.members = new Members(databases);
-        this.startup = new MemberStartup(members, start, complete);
+        this.resourceFactory = resourceFactory;
+        this.entries = new DatabaseEntries(databases);
+        this.startup = new DatabaseEntryStartup(entries, start, complete);
         this.settings = settings;
         this.contact = new CoordinatorContact(settings.maxSilence());
-        this.admission = new BranchAdmission(contact, settings.slots(), this::members);
-        this.promotions = new PromotionWatch(databases, System::nanoTime);
-        databases.renewBy(this::followLogins);
+        this.admission = new BranchAdmission(contact, settings.slots(), this::entries);
+        this.promotions = new PromotionMonitor(databases, System::nanoTime);
+        databases.setLoginRefresher(this::refreshLogins);
     }
 
     /**
      * Registers a DataSource that was just created and has not been injected yet. The requirements on its database are
-     * checked later, in {@link #examine()}, because the application's migrations may still fulfill them.
+     * checked later, in {@link #verify()}, because the application's migrations may still fulfill them.
      */
-    synchronized void arrive(String name, DataSource dataSource, DataSourceRole role) {
-        roles.merge(name, role, (before, now) -> before == DataSourceRole.ENLISTED_BELOW ? now : before);
-        if (role != DataSourceRole.TAKES_PART) {
-            if (role != DataSourceRole.ENLISTED_BELOW) {
-                databases.isMade(name);
+    synchronized void register(String name, DataSource dataSource, DataSourceRole role) {
+        roles.merge(name, role, (previous, current) -> previous == DataSourceRole.ENLISTED_BY_TARGET ? current : previous);
+        if (role != DataSourceRole.PARTICIPATING) {
+            if (role != DataSourceRole.ENLISTED_BY_TARGET) {
+                databases.markCreated(name);
             }
             return;
         }
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
-            if (!members.isKnown(leaf)) {
-                join(source, leaf);
+            if (!entries.isKnown(leaf)) {
+                addDatabase(source, leaf);
             }
         });
-        databases.isMade(name);
+        databases.markCreated(name);
     }
 
     /** Sets the condition under which a server may have prepared transactions disabled. Branches that write are then refused. */
-    public void preparingIsOptionalIf(BooleanSupplier condition) {
-        preparingIsOptional = condition;
+    public void setPrepareOptional(BooleanSupplier condition) {
+        prepareOptional = condition;
     }
 
     /** Records a DataSource that will be created at an unknown later time. */
@@ -118,36 +118,36 @@ public final class DataSourceRegistry implements DisposableBean {
     }
 
     /** Adds the database behind a DataSource. Returns false if it is redundant and was removed again. */
-    private boolean join(String source, DataSource leaf) {
+    private boolean addDatabase(String source, DataSource leaf) {
         try {
-            PhaseTwoDatabase connections = new PhaseTwoDatabase(source, leaf, settings.poolSize(), settings.patience());
-            ParticipatingDatabase database = ParticipatingDatabase.behind(
+            PhaseTwoPool connections = new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
+            ParticipatingDatabase database = ParticipatingDatabase.create(
                     source,
                     connections.dataSource(),
                     connections::reconnect,
-                    databases.introductions(),
-                    phaseTwo -> parts.resource(phaseTwo, connections.applicationSize()),
+                    databases.metadataCache(),
+                    phaseTwo -> resourceFactory.resource(phaseTwo, connections.applicationPoolSize()),
                     scope -> {
-                        if (!examined) {
-                            examineEarly(source);
+                        if (!verified) {
+                            verifyEarly(source);
                         }
                         return contact.refusal(scope);
                     });
-            Member member = new Member(
+            DatabaseEntry entry = new DatabaseEntry(
                     connections,
                     database,
                     new DatabaseChecker(
                             connections.dataSource(),
                             database.resource().owner(),
-                            () -> !preparingIsOptional.getAsBoolean()));
-            members.add(member);
+                            () -> !prepareOptional.getAsBoolean()));
+            entries.add(entry);
 
-            startup.meet(member);
-            if (examined) {
-                warnIfStandby(member);
-                startup.examine(member);
+            startup.initialize(entry);
+            if (verified) {
+                warnIfStandby(entry);
+                startup.verify(entry);
             }
-            return members.contains(member);
+            return entries.contains(entry);
         } catch (SQLException e) {
             throw new IllegalStateException("The DataSource '" + source + "' could not be inspected", e);
         }
@@ -157,31 +157,31 @@ public final class DataSourceRegistry implements DisposableBean {
      * Checks the registered databases, and fails the startup if a reachable one cannot participate. Databases that are
      * registered later are checked on registration.
      */
-    synchronized void examine() {
-        examined = true;
-        for (Member member : members.all()) {
-            if (members.waiting().contains(member)) {
-                startup.meet(member);
+    synchronized void verify() {
+        verified = true;
+        for (DatabaseEntry entry : entries.all()) {
+            if (entries.pending().contains(entry)) {
+                startup.initialize(entry);
             }
-            startup.examine(member);
+            startup.verify(entry);
         }
-        members.all().forEach(this::warnIfStandby);
+        entries.all().forEach(this::warnIfStandby);
         LOG.info("DataSources in global transactions, dataSources={}, databases={}", description(), databases.all());
     }
 
     /** A branch that begins while beans are still created, as in a {@code @PostConstruct} method, needs the fence table now. */
-    private synchronized void examineEarly(String source) {
-        for (Member member : members.all()) {
-            if (member.source().equals(source) && !examinedEarly.contains(member)) {
-                startup.examine(member);
-                examinedEarly.add(member);
+    private synchronized void verifyEarly(String source) {
+        for (DatabaseEntry entry : entries.all()) {
+            if (entry.source().equals(source) && !verifiedEarly.contains(entry)) {
+                startup.verify(entry);
+                verifiedEarly.add(entry);
             }
         }
     }
 
-    private void warnIfStandby(Member member) {
-        if (member.database().isStandby()) {
-            promotions.warnAbout(member.database());
+    private void warnIfStandby(DatabaseEntry entry) {
+        if (entry.database().isStandby()) {
+            promotions.warnAbout(entry.database());
         }
     }
 
@@ -190,30 +190,30 @@ public final class DataSourceRegistry implements DisposableBean {
      * Branches that the previous user has prepared, or still prepares on open connections, are finished as that user
      * for as long as the server accepts its login.
      */
-    private synchronized void followLogins() {
-        for (List<Member> ofOne : FormerLogins.strange(members())) {
-            Member any = ofOne.get(0);
+    private synchronized void refreshLogins() {
+        for (List<DatabaseEntry> group : FormerLogins.withChangedLogin(entries())) {
+            DatabaseEntry first = group.get(0);
             try {
-                boolean apart = join(any.source(), any.connections().plain());
-                ofOne.forEach(member -> member.connections().loginHasChanged(apart));
+                boolean separatePool = addDatabase(first.source(), first.connections().applicationDataSource());
+                group.forEach(entry -> entry.connections().onLoginChanged(separatePool));
                 LOG.info(
                         "The DataSource changed its database user, and phase two"
                                 + " now uses the new one, dataSource={}, databases={}",
-                        any.source(),
+                        first.source(),
                         databases.all());
             } catch (UnfitDatabaseException | IllegalStateException e) {
                 LOG.warn(
                         "Phase two could not log in with the new credentials of the DataSource, dataSource={}, problem={}",
-                        any.source(),
+                        first.source(),
                         e.toString());
             }
         }
     }
 
     /** Returns the members whose database participates; see {@link Databases#all} for standbys. */
-    public List<Member> members() {
-        return members.all().stream()
-                .filter(member -> databases.participates(member.database()))
+    public List<DatabaseEntry> entries() {
+        return entries.all().stream()
+                .filter(entry -> databases.participates(entry.database()))
                 .toList();
     }
 
@@ -232,26 +232,26 @@ public final class DataSourceRegistry implements DisposableBean {
      * from being checked. A branch that is no longer prepared has finished, so callbacks that wait for its outcome on
      * this instance are run.
      */
-    public void watch() {
+    public void checkDatabases() {
         RuntimeException problem = null;
         retireClosedStandbys();
-        promotions.poll(members.all().stream()
-                .map(Member::database)
+        promotions.poll(entries.all().stream()
+                .map(DatabaseEntry::database)
                 .filter(ParticipatingDatabase::isStandby)
                 .toList());
         synchronized (this) {
-            startup.examineThoseThatWaited();
+            startup.initializePending();
         }
         retireFormerLogins();
-        for (Member member : members()) {
+        for (DatabaseEntry entry : entries()) {
             try {
-                if (member.database().isWorthALook()) {
-                    admission.examined(member);
-                    if (databases.hasClone(member.database())) {
-                        member.database().refresh();
+                if (entry.database().isScanDue()) {
+                    admission.check(entry);
+                    if (databases.hasClone(entry.database())) {
+                        entry.database().refresh();
                     }
                 }
-                member.database().hearOfOutcomes();
+                entry.database().fireCompletedCallbacks();
             } catch (RuntimeException e) {
                 problem = e;
             }
@@ -262,27 +262,27 @@ public final class DataSourceRegistry implements DisposableBean {
     }
 
     private synchronized void retireClosedStandbys() {
-        List.copyOf(members.waiting()).stream()
-                .filter(member ->
-                        member.database().isStandby() && member.connections().isOrphan())
-                .forEach(members::leave);
+        List.copyOf(entries.pending()).stream()
+                .filter(entry ->
+                        entry.database().isStandby() && entry.connections().isApplicationPoolClosed())
+                .forEach(entries::remove);
     }
 
     private synchronized void retireFormerLogins() {
-        FormerLogins.retired(members()).forEach(members::leave);
+        FormerLogins.retired(entries()).forEach(entries::remove);
     }
 
     private String description() {
-        List<String> parts = new ArrayList<>();
-        roles.forEach((name, role) -> parts.add("'" + name + "' " + role.words()));
-        return parts.isEmpty() ? "none" : String.join(", ", parts);
+        List<String> descriptions = new ArrayList<>();
+        roles.forEach((name, role) -> descriptions.add("'" + name + "' " + role.description()));
+        return descriptions.isEmpty() ? "none" : String.join(", ", descriptions);
     }
 
     @Override
     public synchronized void destroy() {
-        members.all().forEach(member -> {
-            member.database().resource().held().close();
-            member.connections().close();
+        entries.all().forEach(entry -> {
+            entry.database().resource().held().close();
+            entry.connections().close();
         });
     }
 }

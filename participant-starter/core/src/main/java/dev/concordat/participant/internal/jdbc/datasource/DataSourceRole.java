@@ -3,22 +3,22 @@ package dev.concordat.participant.internal.jdbc.datasource;
 /** How the starter treats a DataSource bean. */
 enum DataSourceRole {
     /** Its local transactions become branches. */
-    TAKES_PART("participates"),
+    PARTICIPATING("participates"),
     /** It is not wrapped, because its connections are already enlisted by a DataSource behind it. */
-    ENLISTED_BELOW("participates through the DataSource that it wraps"),
+    ENLISTED_BY_TARGET("participates through the DataSource that it wraps"),
     /** An in-memory database. It cannot participate, and a global transaction that uses it is rejected. */
     EMBEDDED("is embedded and does not participate"),
     /** It is excluded by name. */
     EXCLUDED("is excluded");
 
-    private final String words;
+    private final String description;
 
-    DataSourceRole(String words) {
-        this.words = words;
+    DataSourceRole(String description) {
+        this.description = description;
     }
 
     /** Returns a description that follows the DataSource's name in a sentence. */
-    String words() {
-        return words;
+    String description() {
+        return description;
     }
 }

@@ -25,14 +25,14 @@ public final class DatabaseMaintenance implements SmartLifecycle {
     /** Delays the first purge so that it does not compete with recovery and the first requests. */
     private static final Duration FIRST_PURGE = Duration.ofSeconds(3);
 
-    private final DataSourceRegistry arrivals;
+    private final DataSourceRegistry dataSources;
     private final SlotCapacity capacity;
     private final @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges;
     private final Clusters clusters;
     private @Nullable BackgroundWork work;
 
     /** The rows of one cluster in one database. */
-    private record Rows(ParticipatingDatabase database, Cluster cluster) {}
+    private record PurgeTarget(ParticipatingDatabase database, Cluster cluster) {}
 
     private record Scheduled(FencePurge purge, long dueNanos) {
 
@@ -43,12 +43,12 @@ public final class DatabaseMaintenance implements SmartLifecycle {
 
     /** {@code purges} is null if purging is switched off. */
     public DatabaseMaintenance(
-            DataSourceRegistry arrivals,
+            DataSourceRegistry dataSources,
             SlotCapacity capacity,
             Clusters clusters,
             @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges) {
         this.clusters = clusters;
-        this.arrivals = arrivals;
+        this.dataSources = dataSources;
         this.capacity = capacity;
         this.purges = purges;
     }
@@ -60,36 +60,36 @@ public final class DatabaseMaintenance implements SmartLifecycle {
             work = new BackgroundWork(1);
             work.repeat("check max_prepared_transactions", Duration.ofSeconds(5), this::checkCapacity);
             if (purges != null) {
-                Map<Rows, Scheduled> schedule = new HashMap<>();
+                Map<PurgeTarget, Scheduled> schedule = new HashMap<>();
                 work.repeat("purge the fence tables", TICK, () -> purge(schedule, purges));
             }
         }
     }
 
     private synchronized void checkCapacity() {
-        capacity.check(arrivals.members());
+        capacity.check(dataSources.entries());
     }
 
-    private void purge(Map<Rows, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> create) {
-        List<ParticipatingDatabase> databases = arrivals.members().stream()
-                .map(Member::database)
-                .filter(database -> database.introduction()
-                        .filter(known -> !known.standby())
+    private void purge(Map<PurgeTarget, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> factory) {
+        List<ParticipatingDatabase> databases = dataSources.entries().stream()
+                .map(DatabaseEntry::database)
+                .filter(database -> database.metadata()
+                        .filter(metadata -> !metadata.standby())
                         .isPresent())
                 .toList();
-        List<Rows> all = databases.stream()
+        List<PurgeTarget> targets = databases.stream()
                 .flatMap(database -> clusters.all().stream()
                         .filter(Cluster::isConfirmed)
-                        .map(cluster -> new Rows(database, cluster)))
+                        .map(cluster -> new PurgeTarget(database, cluster)))
                 .toList();
-        schedule.keySet().retainAll(all);
-        for (Rows rows : all) {
-            Scheduled next = schedule.get(rows);
+        schedule.keySet().retainAll(targets);
+        for (PurgeTarget target : targets) {
+            Scheduled next = schedule.get(target);
             if (next == null) {
-                FencePurge purge = create.apply(rows.database(), rows.cluster());
-                schedule.put(rows, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
+                FencePurge purge = factory.apply(target.database(), target.cluster());
+                schedule.put(target, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
             } else if (System.nanoTime() - next.dueNanos() >= 0) {
-                schedule.put(rows, Scheduled.after(next.purge().step(), next.purge()));
+                schedule.put(target, Scheduled.after(next.purge().step(), next.purge()));
             }
         }
     }

@@ -19,21 +19,21 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
 
     private final BeanFactory beans;
     private final Exclusions exclusions;
-    private final Supplier<DataSourceRegistry> arrivals;
+    private final Supplier<DataSourceRegistry> dataSources;
     private final BranchEnlistment enlistment;
-    private final EnlistmentStatus takingPart;
+    private final EnlistmentStatus enlistmentStatus;
 
     public EnlistingPostProcessor(
             BeanFactory beans,
             Exclusions exclusions,
-            Supplier<DataSourceRegistry> arrivals,
+            Supplier<DataSourceRegistry> dataSources,
             BranchEnlistment enlistment,
-            EnlistmentStatus takingPart) {
+            EnlistmentStatus enlistmentStatus) {
         this.beans = beans;
         this.exclusions = exclusions;
-        this.arrivals = arrivals;
+        this.dataSources = dataSources;
         this.enlistment = enlistment;
-        this.takingPart = takingPart;
+        this.enlistmentStatus = enlistmentStatus;
     }
 
     @Override
@@ -46,41 +46,41 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         return bean instanceof DataSource dataSource
                         && !(bean instanceof EnlistingDataSource)
                         && !(bean instanceof RefusingDataSource)
-                ? arrived(publicName(name), name, dataSource)
+                ? registerAndWrap(publicName(name), name, dataSource)
                 : bean;
     }
 
     /** Registers and wraps a DataSource that was just created and has not been injected yet. */
-    private DataSource arrived(String name, String beanName, DataSource dataSource) {
+    private DataSource registerAndWrap(String name, String beanName, DataSource dataSource) {
         DataSourceRole role = role(name, beanName, dataSource);
         if (role == DataSourceRole.EMBEDDED) {
-            return takingPart.refusing(name, dataSource);
+            return enlistmentStatus.wrapEmbedded(name, dataSource);
         }
-        if (role == DataSourceRole.TAKES_PART) {
-            takingPart.takesPart(name);
+        if (role == DataSourceRole.PARTICIPATING) {
+            enlistmentStatus.markParticipating(name);
         } else if (role == DataSourceRole.EXCLUDED) {
-            takingPart.isLetOut(name);
+            enlistmentStatus.markExcluded(name);
         }
-        arrivals.get().arrive(name, dataSource, role);
+        dataSources.get().register(name, dataSource, role);
         return switch (role) {
-            case TAKES_PART -> new EnlistingDataSource(dataSource, enlistment);
-            case ENLISTED_BELOW, EMBEDDED, EXCLUDED -> dataSource;
+            case PARTICIPATING -> new EnlistingDataSource(dataSource, enlistment);
+            case ENLISTED_BY_TARGET, EMBEDDED, EXCLUDED -> dataSource;
         };
     }
 
     /** The only place that decides how a DataSource is treated. */
     private DataSourceRole role(String name, String beanName, DataSource dataSource) {
-        if (exclusions.letsOut(name)) {
+        if (exclusions.excludes(name)) {
             return DataSourceRole.EXCLUDED;
         }
         boolean scopedProxy = name.equals(beanName) && beans.containsBean(SCOPED_TARGET + name);
         if (scopedProxy || DataSourceChain.enlists(dataSource)) {
-            return DataSourceRole.ENLISTED_BELOW;
+            return DataSourceRole.ENLISTED_BY_TARGET;
         }
         return EnlistmentStatus.isEmbedded(
                         DataSourceChain.leaves(name, dataSource).values())
                 ? DataSourceRole.EMBEDDED
-                : DataSourceRole.TAKES_PART;
+                : DataSourceRole.PARTICIPATING;
     }
 
     /**

@@ -19,8 +19,8 @@ public final class EnlistmentStatus {
     private static final Logger LOG = LoggerFactory.getLogger(EnlistmentStatus.class);
 
     private final ListableBeanFactory beans;
-    private final Set<String> outside = ConcurrentHashMap.newKeySet();
-    private final Set<String> members = ConcurrentHashMap.newKeySet();
+    private final Set<String> nonParticipating = ConcurrentHashMap.newKeySet();
+    private final Set<String> participating = ConcurrentHashMap.newKeySet();
 
     public EnlistmentStatus(ListableBeanFactory beans) {
         this.beans = beans;
@@ -42,8 +42,8 @@ public final class EnlistmentStatus {
     }
 
     /** Returns the wrapper for an embedded database, which rejects global transactions. */
-    DataSource refusing(String name, DataSource dataSource) {
-        if (outside.add(name)) {
+    DataSource wrapEmbedded(String name, DataSource dataSource) {
+        if (nonParticipating.add(name)) {
             LOG.warn(
                     "An embedded in-memory database cannot participate in global transactions,"
                             + " and a global transaction that reaches it is refused, dataSource={}",
@@ -53,23 +53,23 @@ public final class EnlistmentStatus {
     }
 
     /** Records a DataSource that is excluded by name. */
-    void isLetOut(String name) {
-        outside.add(name);
+    void markExcluded(String name) {
+        nonParticipating.add(name);
     }
 
     /** Records a participating DataSource. Call this before any other setup for it. */
-    void takesPart(String name) {
-        members.add(name);
+    void markParticipating(String name) {
+        participating.add(name);
     }
 
     /**
      * Returns whether there are DataSources and all of them are embedded or excluded. May create DataSource beans that
      * do not exist yet.
      */
-    public boolean isImpossible() {
-        if (members.isEmpty()) {
+    public boolean hasNoParticipatingDatabase() {
+        if (participating.isEmpty()) {
             beans.getBeansOfType(DataSource.class, false, true);
         }
-        return members.isEmpty() && !outside.isEmpty();
+        return participating.isEmpty() && !nonParticipating.isEmpty();
     }
 }

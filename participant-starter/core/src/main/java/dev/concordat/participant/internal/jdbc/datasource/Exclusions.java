@@ -12,10 +12,10 @@ import org.springframework.core.env.Environment;
  * The beans that are excluded from global transactions by name. They are read directly from the environment, because
  * DataSources are created before properties are bound.
  *
- * @param only the only participating DataSource, if one is configured; all others are then excluded
+ * @param onlyDataSource the only participating DataSource, if one is configured; all others are then excluded
  * @param excluded names of DataSource beans, and of beans that hold a DataSource that is not a bean
  */
-public record Exclusions(@Nullable String only, Set<String> excluded) {
+public record Exclusions(@Nullable String onlyDataSource, Set<String> excluded) {
 
     public static Exclusions of(Environment environment) {
         Binder binder = Binder.get(environment, new SettingValues(BindHandler.DEFAULT, environment));
@@ -25,7 +25,7 @@ public record Exclusions(@Nullable String only, Set<String> excluded) {
                         .orElse(Set.of()));
     }
 
-    boolean letsOut(String bean) {
-        return excluded.contains(bean) || (only != null && !only.equals(bean));
+    boolean excludes(String bean) {
+        return excluded.contains(bean) || (onlyDataSource != null && !onlyDataSource.equals(bean));
     }
 }

@@ -20,59 +20,59 @@ final class FormerLogins {
     private static final int MAX_CAUSES = 10;
 
     /** Limits the previous logins per DataSource, so that frequent rotation does not accumulate pools. */
-    private static final int MOST = 8;
+    private static final int MAX_FORMER_LOGINS = 8;
 
     private FormerLogins() {}
 
     /** Returns the members of each DataSource whose current user differs from the users of all its members. */
-    static List<List<Member>> strange(List<Member> members) {
-        return byDataSource(members).stream()
-                .filter(ofOne ->
-                        ofOne.stream().allMatch(member -> member.connections().hasAnotherLogin()))
+    static List<List<DatabaseEntry>> withChangedLogin(List<DatabaseEntry> entries) {
+        return byDataSource(entries).stream()
+                .filter(group ->
+                        group.stream().allMatch(entry -> entry.connections().hasLoginChanged()))
                 .toList();
     }
 
-    private static List<List<Member>> byDataSource(List<Member> members) {
-        IdentityHashMap<DataSource, List<Member>> found = new IdentityHashMap<>();
-        members.forEach(member -> found.computeIfAbsent(member.connections().plain(), none -> new ArrayList<>())
-                .add(member));
+    private static List<List<DatabaseEntry>> byDataSource(List<DatabaseEntry> entries) {
+        IdentityHashMap<DataSource, List<DatabaseEntry>> found = new IdentityHashMap<>();
+        entries.forEach(entry -> found.computeIfAbsent(entry.connections().applicationDataSource(), unused -> new ArrayList<>())
+                .add(entry));
         return List.copyOf(found.values());
     }
 
     /** Returns the members with a previous login that the server rejects or that exceeds the limit. */
-    static List<Member> retired(List<Member> members) {
-        List<Member> retired = new ArrayList<>();
-        for (List<Member> ofOne : byDataSource(members)) {
-            List<Member> former = ofOne.stream()
-                    .filter(member -> member.connections().isFormerLogin())
+    static List<DatabaseEntry> retired(List<DatabaseEntry> entries) {
+        List<DatabaseEntry> retired = new ArrayList<>();
+        for (List<DatabaseEntry> group : byDataSource(entries)) {
+            List<DatabaseEntry> former = group.stream()
+                    .filter(entry -> entry.connections().isFormerLogin())
                     .toList();
-            for (Member member : former) {
-                if (former.indexOf(member) < former.size() - MOST || isLetInNoMore(member)) {
-                    retired.add(member);
+            for (DatabaseEntry entry : former) {
+                if (former.indexOf(entry) < former.size() - MAX_FORMER_LOGINS || isLoginRejected(entry)) {
+                    retired.add(entry);
                 }
             }
         }
         return retired;
     }
 
-    private static boolean isLetInNoMore(Member member) {
+    private static boolean isLoginRejected(DatabaseEntry entry) {
         try {
-            member.database().introduce();
+            entry.database().fetchMetadata();
             return false;
         } catch (SQLException e) {
-            if (!isRefused(e)) {
+            if (!isAuthorizationFailure(e)) {
                 return false;
             }
             LOG.warn(
                     "A previous login of a DataSource is no longer accepted. Its unfinished prepared"
                             + " branches will be logged with the GRANT that they need, database={}, problem={}",
-                    member.database(),
+                    entry.database(),
                     e.toString());
             return true;
         }
     }
 
-    private static boolean isRefused(SQLException thrown) {
+    private static boolean isAuthorizationFailure(SQLException thrown) {
         Throwable cause = thrown;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (cause instanceof SQLException sql

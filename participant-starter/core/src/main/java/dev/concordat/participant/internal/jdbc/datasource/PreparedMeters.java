@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,37 +18,37 @@ import java.util.function.ToDoubleFunction;
  */
 public final class PreparedMeters implements MeterBinder {
 
-    private final Supplier<List<DatabaseChecker>> doctors;
+    private final Supplier<List<DatabaseChecker>> checkers;
 
-    public PreparedMeters(Supplier<List<DatabaseChecker>> doctors) {
-        this.doctors = doctors;
+    public PreparedMeters(Supplier<List<DatabaseChecker>> checkers) {
+        this.checkers = checkers;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
         gauge(registry, ParticipantMetric.SLOTS_USED, PreparedMeters::used);
-        gauge(registry, ParticipantMetric.SLOTS_MAX, Vitals::slots);
-        gauge(registry, ParticipantMetric.OLDEST_PREPARED, Vitals::oldestSeconds);
+        gauge(registry, ParticipantMetric.SLOTS_MAX, DatabaseStatus::slots);
+        gauge(registry, ParticipantMetric.OLDEST_PREPARED, DatabaseStatus::oldestSeconds);
     }
 
-    private void gauge(MeterRegistry registry, ParticipantMetric metric, ToDoubleFunction<Vitals> value) {
-        Gauge.builder(metric.getName(), () -> ofTheTightest(value))
+    private void gauge(MeterRegistry registry, ParticipantMetric metric, ToDoubleFunction<DatabaseStatus> value) {
+        Gauge.builder(metric.getName(), () -> valueOfFullestDatabase(value))
                 .description(metric.description())
                 .baseUnit(metric.getBaseUnit())
                 .register(registry);
     }
 
-    private static int used(Vitals vitals) {
-        return vitals.prepared().size();
+    private static int used(DatabaseStatus databaseStatus) {
+        return databaseStatus.prepared().size();
     }
 
     /** Returns the value for the database with the fewest free slots, or NaN until a database has been checked. */
-    private double ofTheTightest(ToDoubleFunction<Vitals> value) {
-        return doctors.get().stream()
-                .map(DatabaseChecker::last)
+    private double valueOfFullestDatabase(ToDoubleFunction<DatabaseStatus> value) {
+        return checkers.get().stream()
+                .map(DatabaseChecker::lastStatus)
                 .filter(Objects::nonNull)
-                .min(Comparator.comparingInt(vitals -> vitals.slots() - used(vitals)))
-                .map(vitals -> value.applyAsDouble(vitals))
+                .min(Comparator.comparingInt(databaseStatus -> databaseStatus.slots() - used(databaseStatus)))
+                .map(databaseStatus -> value.applyAsDouble(databaseStatus))
                 .orElse(Double.NaN);
     }
 }

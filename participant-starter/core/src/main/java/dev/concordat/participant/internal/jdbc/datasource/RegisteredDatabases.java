@@ -16,22 +16,22 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
     private static final int MAX_DATABASES = 256;
 
     /** The interval between checks while branches wait for slots; about the duration of some transactions. */
-    private static final Duration SLOT_CHECK = Duration.ofMillis(20);
+    private static final Duration SLOT_CHECK_INTERVAL = Duration.ofMillis(20);
 
     @Override
     public boolean isEmpty() {
-        return registry.members().isEmpty();
+        return registry.entries().isEmpty();
     }
 
     @Override
     public void schedule(BackgroundWork work, Duration interval) {
-        work.repeat("watch the databases", interval, registry::watch);
-        work.repeat("check for free prepared transaction slots", SLOT_CHECK, registry.admission()::lookForSlots);
+        work.repeat("watch the databases", interval, registry::checkDatabases);
+        work.repeat("check for free prepared transaction slots", SLOT_CHECK_INTERVAL, registry.admission()::scanOnShortage);
     }
 
     @Override
     public void setDraining(boolean draining) {
-        registry.members().forEach(member -> member.database().setDraining(draining));
+        registry.entries().forEach(entry -> entry.database().setDraining(draining));
     }
 
     private static boolean isClone(ConnectionMetadata one, ConnectionMetadata other) {
@@ -44,23 +44,23 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
     /** Returns null if a database has not been reached or has no stable id: an incomplete list could be mistaken for a conflict. */
     @Override
     public @Nullable List<DatabaseRef> references() {
-        List<Member> members = registry.members();
+        List<DatabaseEntry> members = registry.entries();
         Set<DatabaseRef> all = new LinkedHashSet<>();
-        for (Member member : members) {
-            ConnectionMetadata known = member.database().introduction().orElse(null);
-            if (known == null || !known.database().hasStableTag()) {
+        for (DatabaseEntry entry : members) {
+            ConnectionMetadata metadata = entry.database().metadata().orElse(null);
+            if (metadata == null || !metadata.database().hasStableTag()) {
                 return null;
             }
-            String name = "database " + known.name() + " on server "
-                    + known.database().server();
+            String name = "database " + metadata.name() + " on server "
+                    + metadata.database().server();
             if (members.stream()
-                    .flatMap(other -> other.database().introduction().stream())
-                    .anyMatch(other -> isClone(other, known))) {
+                    .flatMap(other -> other.database().metadata().stream())
+                    .anyMatch(other -> isClone(other, metadata))) {
                 // Branches in clones end with this tag.
-                all.add(new DatabaseRef(known.database().cloneTag(), "a clone"));
+                all.add(new DatabaseRef(metadata.database().cloneTag(), "a clone"));
             }
             all.add(new DatabaseRef(
-                    known.database().tag(),
+                    metadata.database().tag(),
                     name.substring(0, Math.min(name.length(), 200)).replaceAll("\\p{Cntrl}", "?")));
         }
         return all.isEmpty() || all.size() > MAX_DATABASES ? null : List.copyOf(all);

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,15 +34,15 @@ public final class SlotCapacity {
     }
 
     /** Compares the pool sizes with the result of each database's last check, and logs each finding once. */
-    void check(List<Member> members) {
+    void check(List<DatabaseEntry> members) {
         Map<String, Demand> servers = new HashMap<>();
-        for (Member member : members) {
-            Vitals vitals = member.doctor().last();
-            if (vitals != null && vitals.slots() > 0) {
-                Demand demand = new Demand(member.source(), member.connections().applicationSize(), vitals.slots());
-                member.database()
-                        .introduction()
-                        .ifPresent(known -> servers.merge(known.database().process(), demand, Demand::plus));
+        for (DatabaseEntry entry : members) {
+            DatabaseStatus status = entry.checker().lastStatus();
+            if (status != null && status.slots() > 0) {
+                Demand demand = new Demand(entry.source(), entry.connections().applicationPoolSize(), status.slots());
+                entry.database()
+                        .metadata()
+                        .ifPresent(metadata -> servers.merge(metadata.database().serverProcessKey(), demand, Demand::plus));
             }
         }
         for (Demand demand : servers.values()) {

@@ -21,7 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 public final class StrayDataSources implements SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayDataSources.class);
-    private static final List<String> NOT_IN_TRANSACTIONS =
+    private static final List<String> IGNORED_PACKAGES =
             List.of("org.flywaydb.", "liquibase.", "com.zaxxer.hikari.");
 
     private final ConfigurableListableBeanFactory beans;
@@ -34,14 +34,14 @@ public final class StrayDataSources implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        Set<DataSource> decided = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<DataSource> declared = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<DataSource> excluded = Collections.newSetFromMap(new IdentityHashMap<>());
         for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
             if (beans.containsSingleton(name)) {
                 DataSource dataSource = beans.getBean(name, DataSource.class);
-                decided.add(dataSource);
-                if (exclusions.letsOut(name)) {
-                    excluded.add(DataSourceChain.bottom(dataSource));
+                declared.add(dataSource);
+                if (exclusions.excludes(name)) {
+                    excluded.add(DataSourceChain.unwrapPool(dataSource));
                 } else {
                     checkBean(name, dataSource);
                 }
@@ -52,7 +52,7 @@ public final class StrayDataSources implements SmartInitializingSingleton {
             if (bean != null
                     && !(bean instanceof DataSource)
                     && !exclusions.excluded().contains(name)) {
-                check(name, bean, decided, excluded);
+                check(name, bean, declared, excluded);
             }
         }
     }
@@ -67,7 +67,7 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                     "An embedded database was created before the starter could wrap it, so writes to it"
                             + " during global transactions are neither enlisted nor rejected, dataSource={}",
                     name);
-        } else if (!handsOutEnlisting(name, dataSource)) {
+        } else if (!returnsEnlistingConnections(name, dataSource)) {
             throw new InvalidSettingException(
                     "The DataSource '" + name + "' (" + dataSource.getClass().getName()
                             + ") was created before the starter could wrap it, so its"
@@ -79,25 +79,25 @@ public final class StrayDataSources implements SmartInitializingSingleton {
         }
     }
 
-    private void check(String name, Object bean, Set<DataSource> decided, Set<DataSource> excluded) {
-        if (NOT_IN_TRANSACTIONS.stream().anyMatch(bean.getClass().getName()::startsWith)) {
+    private void check(String name, Object bean, Set<DataSource> declared, Set<DataSource> excluded) {
+        if (IGNORED_PACKAGES.stream().anyMatch(bean.getClass().getName()::startsWith)) {
             return;
         }
-        for (DataSource held : HeldDataSources.of(bean)) {
+        for (DataSource dataSource : DataSourceFinder.of(bean)) {
             for (Map.Entry<String, DataSource> leaf :
-                    DataSourceChain.leaves(name, held).entrySet()) {
-                boolean fine = decided.contains(held)
-                        || decided.contains(leaf.getValue())
-                        || DataSourceChain.enlists(held)
-                        || excluded.contains(DataSourceChain.bottom(leaf.getValue()));
-                if (!fine && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
+                    DataSourceChain.leaves(name, dataSource).entrySet()) {
+                boolean covered = declared.contains(dataSource)
+                        || declared.contains(leaf.getValue())
+                        || DataSourceChain.enlists(dataSource)
+                        || excluded.contains(DataSourceChain.unwrapPool(leaf.getValue()));
+                if (!covered && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
                     LOG.warn(
                             "A bean uses an embedded database that is not a bean, so writes to it during"
                                     + " global transactions are neither enlisted nor rejected, bean={}",
                             name);
                     continue;
                 }
-                if (!fine && !handsOutEnlisting(name, held)) {
+                if (!covered && !returnsEnlistingConnections(name, dataSource)) {
                     throw new InvalidSettingException(
                             "The bean '" + name + "' (" + bean.getClass().getName() + ") uses a DataSource ("
                                     + leaf.getValue().getClass().getName()
@@ -113,9 +113,9 @@ public final class StrayDataSources implements SmartInitializingSingleton {
     }
 
     /** Inspects a connection, because some wrappers do not expose their target. */
-    private static boolean handsOutEnlisting(String name, DataSource dataSource) {
+    private static boolean returnsEnlistingConnections(String name, DataSource dataSource) {
         try {
-            return EnlistingDataSource.handsOutEnlisting(dataSource);
+            return EnlistingDataSource.providesEnlistingConnections(dataSource);
         } catch (SQLException | RuntimeException e) {
             LOG.warn(
                     "Could not determine whether a DataSource participates in global"

@@ -22,18 +22,18 @@ public interface BranchStore {
      * A prepared transaction.
      *
      * @param owner role that owns it
-     * @param self role of this service
-     * @param ours whether this service's role can finish it
-     * @param oursAsMember whether this service's role can switch to the owner
+     * @param serviceRole role of this service
+     * @param finishable whether this service's role can finish it
+     * @param finishableAsMember whether this service's role can switch to the owner
      */
-    record Found(String gid, String owner, String self, boolean ours, boolean oursAsMember) {
+    record PreparedTransaction(String gid, String owner, String serviceRole, boolean finishable, boolean finishableAsMember) {
         public boolean isForeign() {
-            return !ours && !oursAsMember;
+            return !finishable && !finishableAsMember;
         }
 
         /** Returns the role to switch to before finishing the transaction; null if no switch is needed. */
         public @Nullable String role() {
-            return ours || !oursAsMember ? null : owner;
+            return finishable || !finishableAsMember ? null : owner;
         }
     }
 
@@ -42,12 +42,12 @@ public interface BranchStore {
      *
      * @param replicated whether it was this session's write and waited for any synchronous standbys
      */
-    record Performed(PhaseTwoPlan.Effect effect, boolean replicated) {}
+    record WriteResult(PhaseTwoPlan.Effect effect, boolean replicated) {}
 
     /** Starts tracking a branch. Sends nothing; {@link OpenBranch#begin} follows. */
     OpenBranch open(BranchStart start);
 
-    Optional<Found> find(Gid.Owner owner, BranchKey key);
+    Optional<PreparedTransaction> find(Gid.Owner owner, BranchKey key);
 
     /** Whether a transaction is prepared under exactly this name. */
     boolean isPrepared(Gid gid);
@@ -59,10 +59,10 @@ public interface BranchStore {
     List<BlockingBranch> blocking(Gid.Owner owner);
 
     /** Commits a prepared transaction. The effect is {@code DONE} only if the commit is proven. */
-    Performed commit(Gid.Owner owner, String gid, @Nullable String role);
+    WriteResult commit(Gid.Owner owner, String gid, @Nullable String role);
 
     /** Rolls back a prepared transaction. The caller proves the result by writing the tombstone. */
-    Performed rollBack(Gid.Owner owner, String gid, @Nullable String role);
+    WriteResult rollBack(Gid.Owner owner, String gid, @Nullable String role);
 
     /** Returns the marks of the instances that hold a branch of this transaction open; see {@link ConversationSql#mark}. */
     List<String> holders(Gid.Owner owner, TransactionId transaction);
@@ -78,7 +78,7 @@ public interface BranchStore {
     }
 
     /** Returns why a branch that is neither listed as prepared nor fenced may still commit; empty if it cannot. */
-    default Optional<String> stillPending(Gid.Owner owner, BranchKey key) {
+    default Optional<String> pendingReason(Gid.Owner owner, BranchKey key) {
         return Optional.empty();
     }
 
@@ -93,5 +93,5 @@ public interface BranchStore {
     }
 
     /** Clears what is cached about the database, because the connections now reach another one or use another role. */
-    void forget();
+    void clearCache();
 }

@@ -26,12 +26,12 @@ public record ConnectionMetadata(
         boolean pooled) {
 
     /** Whether both sessions prepare as the same role, once each has switched back to the role of phase two. */
-    public boolean isSameOnceTheRoleIsPutBack(ConnectionMetadata other) {
+    public boolean hasSamePrepareRole(ConnectionMetadata other) {
         return role.equals(other.role) || sessionUser.equals(other.sessionUser);
     }
 
     /** Whether both sessions use the same database with the same roles. */
-    public boolean worksAs(ConnectionMetadata other) {
+    public boolean hasSameDatabaseAndRoles(ConnectionMetadata other) {
         return database.equals(other.database)
                 && sessionUser.equals(other.sessionUser)
                 && role.equals(other.role)
@@ -39,7 +39,7 @@ public record ConnectionMetadata(
     }
 
     /** Whether the session has its own lock timeout. */
-    public boolean boundsWaits() {
+    public boolean hasLockTimeout() {
         return !"0".equals(lockTimeout);
     }
 }

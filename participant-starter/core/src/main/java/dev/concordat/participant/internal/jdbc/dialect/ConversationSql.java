@@ -18,13 +18,13 @@ public interface ConversationSql {
     /**
      * Returns the SQL that sets the savepoint at which a unit of work begins.
      *
-     * @param readingSince the savepoint at which the enclosing read-only work began, if any
-     * @param onlyReads whether the server should reject this work's writes, where it can for a part of a transaction
+     * @param readOnlySavepoint the savepoint at which the enclosing read-only work began, if any
+     * @param readOnly whether the server should reject this work's writes, where it can for a part of a transaction
      */
-    String savepoint(String name, @Nullable String readingSince, boolean onlyReads);
+    String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly);
 
     /** Returns the SQL that ends the read-only mode of the work that began at this savepoint; empty if none is needed. */
-    Optional<String> endReadOnly(String readingSince);
+    Optional<String> endReadOnly(String readOnlySavepoint);
 
     /** Cancels the statement that another thread is running in the transaction. */
     void cancel(Connection connection) throws SQLException;

@@ -23,35 +23,35 @@ public final class DatabaseChecker {
     private final DataSource dataSource;
     private final Gid.Owner owner;
     private final DialectPart<DatabaseChecks> checks;
-    private final BooleanSupplier needsPreparing;
-    private volatile @Nullable Vitals last;
+    private final BooleanSupplier needsPreparedTransactions;
+    private volatile @Nullable DatabaseStatus lastStatus;
 
     /** Creates a checker for the database of {@code dataSource}. */
     public DatabaseChecker(DataSource dataSource, Gid.Owner owner) {
         this(dataSource, owner, () -> true);
     }
 
-    /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparing}. */
-    public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparing) {
-        this.needsPreparing = needsPreparing;
+    /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparedTransactions}. */
+    public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparedTransactions) {
+        this.needsPreparedTransactions = needsPreparedTransactions;
         this.dataSource = dataSource;
         this.owner = owner;
         this.checks = new DialectPart<>(dataSource, Dialect::checks);
     }
 
-    /** Queries the database and stores the result for {@link #last}. */
-    public Vitals examine() {
-        Vitals vitals = checks.get().examine(owner);
-        if (vitals.slots() == 0 && !needsPreparing.getAsBoolean()) {
-            vitals = checks.get().withoutPreparing(vitals);
+    /** Queries the database and stores the result for {@link #lastStatus}. */
+    public DatabaseStatus check() {
+        DatabaseStatus status = checks.get().check(owner);
+        if (status.slots() == 0 && !needsPreparedTransactions.getAsBoolean()) {
+            status = checks.get().withoutPrepareFindings(status);
         }
-        last = vitals;
-        return vitals;
+        lastStatus = status;
+        return status;
     }
 
     /** Returns the result of the last check; null before the first. */
-    public @Nullable Vitals last() {
-        return last;
+    public @Nullable DatabaseStatus lastStatus() {
+        return lastStatus;
     }
 
     /**
@@ -59,13 +59,13 @@ public final class DatabaseChecker {
      *
      * @throws UnfitDatabaseException with a remedy for each finding
      */
-    public void examineAtStart(String source) {
+    public void checkAtStartup(String source) {
         try {
-            List<Diagnosis> findings = examine().findings();
+            List<Diagnosis> findings = check().findings();
             if (!findings.isEmpty()) {
                 throw new UnfitDatabaseException(findings);
             }
-            checks.get().examineOnce(source, owner);
+            checks.get().checkOnce(source, owner);
         } catch (DataAccessException e) {
             LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
         }
@@ -76,7 +76,7 @@ public final class DatabaseChecker {
      *
      * @throws UnfitDatabaseException with a remedy for each finding
      */
-    public void requireSupportedAtStart() {
+    public void requireSupportedAtStartup() {
         try {
             var unused = JdbcUtils.extractDatabaseMetaData(dataSource, this::requireSupported);
         } catch (MetaDataAccessException e) {
@@ -87,7 +87,7 @@ public final class DatabaseChecker {
     private Dialect requireSupported(DatabaseMetaData metaData) throws SQLException {
         Dialects dialects = new Dialects();
         String product = metaData.getDatabaseProductName();
-        Dialect dialect = dialects.named(product)
+        Dialect dialect = dialects.forProduct(product)
                 .orElseThrow(() -> new UnfitDatabaseException(List.of(new Diagnosis(
                         "The DataSource is a " + product + " database, which cannot participate",
                         "Use one of: " + dialects.products() + "."))));
@@ -99,7 +99,7 @@ public final class DatabaseChecker {
      * Rejects a pooler that shares server sessions. The write guards are session settings, so behind such a pooler
      * writes would bypass them and other clients would be subject to them.
      */
-    public void requireOwnSessions() throws SQLException {
-        checks.reach().requireOwnSessions();
+    public void requireDedicatedSessions() throws SQLException {
+        checks.getOrCreate().requireDedicatedSessions();
     }
 }

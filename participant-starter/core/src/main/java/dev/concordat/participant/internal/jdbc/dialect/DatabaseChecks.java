@@ -12,16 +12,16 @@ public interface DatabaseChecks {
     void requireSupported(DatabaseMetaData product) throws SQLException;
 
     /** Checks that each connection keeps its server session. Called if {@link ConnectionMetadata#pooled} is true. */
-    default void requireOwnSessions() throws SQLException {}
+    default void requireDedicatedSessions() throws SQLException {}
 
     /** Queries the current state, in few round trips: this runs every second while branches are prepared. */
-    Vitals examine(Gid.Owner owner);
+    DatabaseStatus check(Gid.Owner owner);
 
     /** Removes the findings that matter only to a service that needs prepared transactions. */
-    default Vitals withoutPreparing(Vitals vitals) {
-        return vitals;
+    default DatabaseStatus withoutPrepareFindings(DatabaseStatus status) {
+        return status;
     }
 
     /** Runs the checks that are made once, after the migrations, and logs what is risky but allowed. */
-    void examineOnce(String source, Gid.Owner owner);
+    void checkOnce(String source, Gid.Owner owner);
 }

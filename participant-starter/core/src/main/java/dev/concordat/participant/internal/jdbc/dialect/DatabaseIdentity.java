@@ -21,7 +21,7 @@ import java.security.NoSuchAlgorithmException;
 public record DatabaseIdentity(String server, long oid, long started, String tag, String cloneTag) {
 
     private static final int TAG_LENGTH = 6;
-    private static final String TAG_BEGINS = "d";
+    private static final String TAG_PREFIX = "d";
 
     /** Computes the tags once per metadata query, because each needs a digest and callbacks are frequent. */
     public DatabaseIdentity(String server, long oid, long started) {
@@ -49,14 +49,14 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
     }
 
     /** Returns a key that is equal for all databases of one running server. */
-    public String process() {
+    public String serverProcessKey() {
         return server + "/" + started;
     }
 
     private static String tag(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return TAG_BEGINS
+            return TAG_PREFIX
                     + new BigInteger(1, digest).toString(Character.MAX_RADIX).substring(0, TAG_LENGTH - 1);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
@@ -65,6 +65,6 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
 
     /** Whether the text has the form of a tag, which call numbers never have. */
     public static boolean mayBeTag(String name) {
-        return name.length() == TAG_LENGTH && name.startsWith(TAG_BEGINS);
+        return name.length() == TAG_LENGTH && name.startsWith(TAG_PREFIX);
     }
 }

@@ -26,9 +26,9 @@ public interface Dialect {
      * Returns the connection's database and role. The query runs once per physical connection, and leaves no
      * transaction open that was not open before.
      *
-     * @param current whether a standby is queried again in any case
+     * @param refresh whether a standby is queried again in any case
      */
-    ConnectionMetadata metadata(Connection connection, boolean current) throws SQLException;
+    ConnectionMetadata metadata(Connection connection, boolean refresh) throws SQLException;
 
     /** Returns the view of the connection's current session. Sends nothing. */
     DriverView driver(Connection connection) throws SQLException;

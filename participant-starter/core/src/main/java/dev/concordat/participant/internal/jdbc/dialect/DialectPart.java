@@ -19,12 +19,12 @@ import org.springframework.jdbc.CannotGetJdbcConnectionException;
 public final class DialectPart<T> implements Supplier<T> {
 
     private final DataSource dataSource;
-    private final BiFunction<Dialect, DataSource, T> create;
+    private final BiFunction<Dialect, DataSource, T> factory;
     private final AtomicReference<@Nullable T> created = new AtomicReference<>();
 
-    public DialectPart(DataSource dataSource, BiFunction<Dialect, DataSource, T> create) {
+    public DialectPart(DataSource dataSource, BiFunction<Dialect, DataSource, T> factory) {
         this.dataSource = dataSource;
-        this.create = create;
+        this.factory = factory;
     }
 
     /**
@@ -34,22 +34,22 @@ public final class DialectPart<T> implements Supplier<T> {
      */
     @Override
     public T get() {
-        T known = created.get();
-        if (known != null) {
-            return known;
+        T cached = created.get();
+        if (cached != null) {
+            return cached;
         }
         try {
-            return reach();
+            return getOrCreate();
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("Failed to obtain JDBC Connection", e);
         }
     }
 
     /** As {@link #get}, with the driver's exception. */
-    public T reach() throws SQLException {
+    public T getOrCreate() throws SQLException {
         if (created.get() == null) {
             try (Connection connection = dataSource.getConnection()) {
-                created.compareAndSet(null, create.apply(new Dialects().of(connection), dataSource));
+                created.compareAndSet(null, factory.apply(new Dialects().of(connection), dataSource));
             }
         }
         return Objects.requireNonNull(created.get());

@@ -27,11 +27,11 @@ public final class Dialects {
             }
         }
         DatabaseMetaData metaData = connection.getMetaData();
-        return named(metaData == null ? null : metaData.getDatabaseProductName())
+        return forProduct(metaData == null ? null : metaData.getDatabaseProductName())
                 .orElse(all.get(0));
     }
 
-    Optional<Dialect> named(@Nullable String product) {
+    Optional<Dialect> forProduct(@Nullable String product) {
         return all.stream()
                 .filter(dialect -> product != null && dialect.isProduct(product))
                 .findFirst();

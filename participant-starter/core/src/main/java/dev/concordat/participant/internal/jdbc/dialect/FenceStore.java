@@ -20,7 +20,7 @@ public interface FenceStore {
      *
      * @param now the database's time
      */
-    record AgedRow(Position position, String kind, Duration age, Instant now) {}
+    record ExpiredRow(Position position, String kind, Duration age, Instant now) {}
 
     /**
      * Returns the table, qualified by its schema.
@@ -47,7 +47,7 @@ public interface FenceStore {
     Optional<String> missingDeleteGrant();
 
     /** Returns the owner's next rows past the retention, oldest first; from the beginning if {@code after} is null. */
-    List<AgedRow> aged(Gid.Owner owner, Duration retention, @Nullable Position after, int limit);
+    List<ExpiredRow> findExpired(Gid.Owner owner, Duration retention, @Nullable Position after, int limit);
 
     /** Checks the age again: another instance may have purged a row, and a new tombstone may have taken its key. */
     int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys);

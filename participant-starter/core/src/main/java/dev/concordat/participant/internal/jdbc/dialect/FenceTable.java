@@ -44,7 +44,7 @@ public record FenceTable(String name) {
     }
 
     /** Returns a query for this participant's rows of all branches of these transactions, which must not be empty. */
-    public String selectOf(Gid.Owner owner, Collection<TransactionId> transactions) {
+    public String selectByTransactions(Gid.Owner owner, Collection<TransactionId> transactions) {
         return transactions.stream()
                 .map(TransactionId::value)
                 .collect(Collectors.joining(

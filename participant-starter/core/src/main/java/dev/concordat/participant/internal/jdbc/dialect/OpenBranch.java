@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The database transaction of a branch, from its first statement to its vote. Used by one thread at a time, except for
- * {@link #isOver}. Once it has been prepared, committed or rolled back, its connection is either usable for other
+ * {@link #onEnd}. Once it has been prepared, committed or rolled back, its connection is either usable for other
  * work or aborted.
  */
 public interface OpenBranch {
@@ -25,18 +25,18 @@ public interface OpenBranch {
     }
 
     /** What a dialect needs from the caller while a branch votes. */
-    interface Voting {
+    interface VoteContext {
         /** Runs the statement that prepares the transaction, if the server may prepare it, and accounts for its slot. */
         void prepare(Gid gid, Preparation preparation) throws SQLException;
 
         /** Records that a transaction that was prepared only as a trial has been rolled back. */
-        void trialEnded(Gid gid);
+        void onTrialRolledBack(Gid gid);
 
         /** Whether another connection finds the transaction prepared and replicated. */
         boolean isPrepared(Gid gid);
 
         /** Records that the transaction was ended behind the starter's back, and returns the exception to throw. */
-        BranchRefusedException endedUnseen();
+        BranchRefusedException onEndedExternally();
     }
 
     /** Sends the statement that prepares a transaction. */
@@ -50,34 +50,34 @@ public interface OpenBranch {
     void begin(Connection connection) throws SQLException;
 
     /** Inspects SQL that is about to be executed, and may reject it; {@code sql} is null if the text is unknown. */
-    void uses(@Nullable String sql) throws SQLException;
+    void inspectSql(@Nullable String sql) throws SQLException;
 
-    /** Called before a statement is sent. {@link #rests} follows, whether or not the statement succeeds. */
-    void runs(Statement statement);
+    /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
+    void beforeStatement(Statement statement);
 
     /** Records that no statement is in flight. */
-    void rests();
+    void afterStatement();
 
     /** Records that the server reported written rows. */
-    void hasWritten();
+    void markWritten();
 
     /** Records that the driver's connection was unwrapped, so statements on it cannot be observed. */
-    void isPassedBy();
+    void onUnwrap();
 
     /** Records a failed statement and returns the exception to throw. */
-    Exception explains(SQLException e);
+    Exception translateFailure(SQLException e);
 
     /** Whether the transaction was open and has since ended. */
-    boolean isGone();
+    boolean hasEnded();
 
     /** Returns the error for a transaction that a failed statement has made unable to commit; empty if it still can. */
     Optional<SQLException> failure();
 
     /** Determines what the transaction has done, when its connection is closed without commit or rollback. */
-    Work leftOpen(Connection connection);
+    Work uncommittedWork(Connection connection);
 
     /** Stops monitoring the transaction, as no more work follows. Idempotent. */
-    void isOver();
+    void onEnd();
 
     /** Returns the timeout to put into the branch's {@link Gid}, given the time that is left, which is not zero. */
     default Duration timeout(Duration timeLeft) {
@@ -85,19 +85,19 @@ public interface OpenBranch {
     }
 
     /** Whether the transaction must be prepared. False only if the server guarantees that it has not written. */
-    boolean needsPrepare(Connection connection, Duration timeLeft, Voting voting) throws SQLException;
+    boolean needsPrepare(Connection connection, Duration timeLeft, VoteContext context) throws SQLException;
 
     /** Ends a transaction that needs no prepare. */
     void commitReadOnly(Connection connection) throws SQLException;
 
     /** Writes the fence row and prepares the transaction. Prepares nothing if the row could not be written. */
-    void prepare(Connection connection, Gid gid, Voting voting) throws SQLException;
+    void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException;
 
     /** Rolls back the transaction unless it may be prepared. */
     void rollBack(Connection connection) throws SQLException;
 
     /** Translates a failure of the vote into the user's terms if it is recognized, and otherwise returns it unchanged. */
-    Exception explainsVote(SQLException e);
+    Exception translateVoteFailure(SQLException e);
 
     /** Whether the failed statement may have been executed nevertheless. */
     boolean isOutcomeUnknown(SQLException e);

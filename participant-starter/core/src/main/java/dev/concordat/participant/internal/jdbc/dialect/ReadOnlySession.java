@@ -10,23 +10,23 @@ import java.sql.SQLException;
 public interface ReadOnlySession {
 
     /** Whether this object has made the session read-only. */
-    boolean isOn();
+    boolean isEnabled();
 
     /** Makes the session read-only. Takes one round trip the first time and none afterwards. */
-    void on() throws SQLException;
+    void enable() throws SQLException;
 
     /** Makes only the new transaction read-only, in one round trip. It must not have executed any statement yet. */
-    void onForThisTransaction() throws SQLException;
+    void enableForTransaction() throws SQLException;
 
     /** Whether the server reports that read-only mode has since been switched off. */
-    boolean wasSwitchedOff();
+    boolean wasDisabledExternally();
 
     /** Ends read-only mode. Takes one round trip if it was on. */
-    void off() throws SQLException;
+    void disable() throws SQLException;
 
-    /** As {@link #off}, after a driver wrapper has switched to another session. The setting belongs to the old one. */
-    void offInFormerSession() throws SQLException;
+    /** As {@link #disable}, after a driver wrapper has switched to another session. The setting belongs to the old one. */
+    void disableInPreviousSession() throws SQLException;
 
     /** Called after {@link Connection#setReadOnly}, which some drivers implement with the same session setting. */
-    default void driverModeChanged() throws SQLException {}
+    default void onDriverModeChanged() throws SQLException {}
 }

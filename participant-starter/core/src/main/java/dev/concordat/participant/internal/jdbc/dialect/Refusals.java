@@ -11,7 +11,7 @@ public final class Refusals {
 
     private Refusals() {}
 
-    public static BranchRefusedException writesOutside(TransactionId transaction, @Nullable SQLException cause) {
+    public static BranchRefusedException autoCommitWrite(TransactionId transaction, @Nullable SQLException cause) {
         return new BranchRefusedException(
                 transaction,
                 "a write outside a local transaction would be committed immediately and stay after an abort:"
@@ -30,7 +30,7 @@ public final class Refusals {
                 null);
     }
 
-    public static BranchRefusedException endedElsewhere(BranchKey key) {
+    public static BranchRefusedException endedExternally(BranchKey key) {
         return new BranchRefusedException(
                 key.transaction(),
                 "the local transaction of branch " + key.branch()
@@ -58,7 +58,7 @@ public final class Refusals {
                 null);
     }
 
-    public static BranchRefusedException notOfThisBranch(BranchKey key) {
+    public static BranchRefusedException foreignStatement(BranchKey key) {
         return new BranchRefusedException(
                 key.transaction(),
                 "a statement from outside this transaction used the connection on which branch " + key.branch()
@@ -68,7 +68,7 @@ public final class Refusals {
                 null);
     }
 
-    public static BranchRefusedException unseenInConversation(TransactionId transaction) {
+    public static BranchRefusedException unwrapInConversation(TransactionId transaction) {
         return new BranchRefusedException(
                 transaction,
                 "work on the driver's own connection (COPY, large objects, an unwrapped"
@@ -77,7 +77,7 @@ public final class Refusals {
                 null);
     }
 
-    public static BranchRefusedException sessionInConversation(TransactionId transaction) {
+    public static BranchRefusedException schemaChangeInConversation(TransactionId transaction) {
         return new BranchRefusedException(
                 transaction,
                 "the schema of a session cannot be changed within a conversation, whose"
@@ -86,7 +86,7 @@ public final class Refusals {
                 null);
     }
 
-    public static BranchRefusedException tooLate(BranchKey key, @Nullable SQLException cause) {
+    public static BranchRefusedException branchAlreadyEnded(BranchKey key, @Nullable SQLException cause) {
         return new BranchRefusedException(
                 key.transaction(), "branch " + key.branch() + " has already ended; this work came too late", cause);
     }

@@ -7,14 +7,14 @@ public interface SqlTraits {
 
     /** Returns the command in the text that begins or ends a transaction; null if there is none. */
     @Nullable
-    String endsTransaction();
+    String transactionCommand();
 
     /** Whether it may roll back to a savepoint. */
-    boolean goesBack();
+    boolean rollsBackToSavepoint();
 
     /** Whether it may set session state that outlives the transaction. */
-    boolean setsSession();
+    boolean setsSessionState();
 
     /** Whether it most likely writes nothing and locks no row; a function that it calls still may. */
-    boolean seemsToRead();
+    boolean likelyReadOnly();
 }

@@ -12,21 +12,21 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
  */
 public final class RefusingDataSource extends DelegatingDataSource {
 
-    private final Refusal refusal;
+    private final EmbeddedDatabaseGuard guard;
 
     /** {@code name} is the name to list in {@code concordat.participant.excluded-data-sources} to exclude it. */
     public RefusingDataSource(DataSource target, String name) {
         super(target);
-        this.refusal = new Refusal(name);
+        this.guard = new EmbeddedDatabaseGuard(name);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        return refusal.around(super.getConnection());
+        return guard.wrap(super.getConnection());
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        return refusal.around(super.getConnection(username, password));
+        return guard.wrap(super.getConnection(username, password));
     }
 }

@@ -24,5 +24,5 @@ public interface FenceJournal {
      * @return false if an in-flight or prepared transaction holds the key, or a row already exists; the caller must
      *     then read the evidence again
      */
-    boolean leaveTombstone(BranchKey key);
+    boolean writeTombstone(BranchKey key);
 }

@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.branch.PurgeRule;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore.Position;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Inquiry;
@@ -33,14 +33,14 @@ public final class FencePurge {
 
     private static final Logger LOG = LoggerFactory.getLogger(FencePurge.class);
 
-    private static final int BATCH = 500;
+    private static final int BATCH_SIZE = 500;
 
     /** The coordinators' default {@code max-lifetime}, and so the longest timeout of a transaction by default. */
-    private static final Duration LATE_WORK = Duration.ofHours(1);
+    private static final Duration LATE_WORK_WINDOW = Duration.ofHours(1);
 
-    private static final Duration BETWEEN_BATCHES = Duration.ofMillis(100);
-    private static final Duration AFTER_KEPT_BATCH = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration BATCH_PAUSE = Duration.ofMillis(100);
+    private static final Duration RETAINED_BATCH_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
     private final DialectPart<FenceStore> table;
     private final Gid.Owner owner;
@@ -49,7 +49,7 @@ public final class FencePurge {
     private final String source;
     private @Nullable Position position;
     private boolean mayDelete;
-    private boolean reportedKept;
+    private boolean retainedLogged;
     private @Nullable String reportedProblem;
 
     /**
@@ -68,13 +68,13 @@ public final class FencePurge {
         this.source = source;
         this.table = new DialectPart<>(phaseTwo, Dialect::fence);
         this.owner = owner;
-        this.rule = new PurgeRule(owner, retention, LATE_WORK);
+        this.rule = new PurgeRule(owner, retention, LATE_WORK_WINDOW);
         this.coordinators = coordinators;
     }
 
     /** The pause between two scans: shorter for a short retention. */
     public Duration interval() {
-        return Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(AFTER_KEPT_BATCH, rule.retention()))));
+        return Collections.min(List.of(MAX_PAUSE, Collections.max(List.of(RETAINED_BATCH_PAUSE, rule.retention()))));
     }
 
     /** Processes one batch and returns how long to wait before the next. A lasting problem is logged once. */
@@ -96,7 +96,7 @@ public final class FencePurge {
     }
 
     private Duration purgeBatch() {
-        List<AgedRow> entries = table.get().aged(owner, rule.retention(), position, BATCH);
+        List<ExpiredRow> entries = table.get().findExpired(owner, rule.retention(), position, BATCH_SIZE);
         List<PurgeRule.Row> rows =
                 entries.stream().map(FencePurge::row).filter(Objects::nonNull).toList();
         List<Inquiry> inquiries = rule.inquiries(rows);
@@ -108,26 +108,26 @@ public final class FencePurge {
             }
             purgeable = rule.purgeable(rows, response.get().outcomes());
             delete(purgeable);
-            reportKept(inquiries.size() - purgeable.size());
+            logRetained(inquiries.size() - purgeable.size());
         }
         reportedProblem = null;
-        if (entries.size() < BATCH) {
+        if (entries.size() < BATCH_SIZE) {
             position = null;
             return interval();
         }
-        position = entries.get(BATCH - 1).position();
-        return purgeable.isEmpty() ? AFTER_KEPT_BATCH : BETWEEN_BATCHES;
+        position = entries.get(BATCH_SIZE - 1).position();
+        return purgeable.isEmpty() ? RETAINED_BATCH_PAUSE : BATCH_PAUSE;
     }
 
     /** Returns null for a malformed or future id, which would make the coordinator reject the inquiries of the whole batch. */
-    private static PurgeRule.@Nullable Row row(AgedRow aged) {
-        Position at = aged.position();
+    private static PurgeRule.@Nullable Row row(ExpiredRow expired) {
+        Position rowPosition = expired.position();
         try {
-            BranchKey key = new BranchKey(TransactionId.parse(at.transaction()), new BranchId(at.branch()), null);
-            FenceKind kind = aged.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
-            return key.transaction().createdAt().isAfter(aged.now()) ? null : new PurgeRule.Row(key, kind, aged.age());
+            BranchKey key = new BranchKey(TransactionId.parse(rowPosition.transaction()), new BranchId(rowPosition.branch()), null);
+            FenceKind kind = expired.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
+            return key.transaction().createdAt().isAfter(expired.now()) ? null : new PurgeRule.Row(key, kind, expired.age());
         } catch (IllegalArgumentException malformed) {
-            LOG.debug("A malformed fence row is not purged, position={}", at, malformed);
+            LOG.debug("A malformed fence row is not purged, position={}", rowPosition, malformed);
             return null;
         }
     }
@@ -139,9 +139,9 @@ public final class FencePurge {
         }
     }
 
-    private void reportKept(int rows) {
-        if (rows > 0 && !reportedKept) {
-            reportedKept = true;
+    private void logRetained(int rows) {
+        if (rows > 0 && !retainedLogged) {
+            retainedLogged = true;
             LOG.info(
                     "Fence rows past the retention are kept until the coordinators report their transactions as"
                             + " forgotten, which older coordinators never do, dataSource={}, rows={}",

@@ -21,7 +21,7 @@ public final class FenceSchema {
         /** The table already existed. */
         PRESENT,
         /** The table was created. */
-        MADE
+        CREATED
     }
 
     /** The connections must use the role that will write the rows, and may be in auto-commit mode. */
@@ -36,13 +36,13 @@ public final class FenceSchema {
      * @throws SQLException if the database cannot be queried
      */
     public Result ensure() throws SQLException {
-        return store.reach().create() ? Result.MADE : Result.PRESENT;
+        return store.getOrCreate().create() ? Result.CREATED : Result.PRESENT;
     }
 
     /** Logs a warning if replication would fail at the first fence row. Does nothing if the database is unreachable. */
     public void warnOfPublications() {
         try {
-            store.reach().warnOfPublications();
+            store.getOrCreate().warnOfPublications();
         } catch (SQLException e) {
             LOG.warn("Could not check whether a publication includes the fence table, problem={}", e.toString());
         }

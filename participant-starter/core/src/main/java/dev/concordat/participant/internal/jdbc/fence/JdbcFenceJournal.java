@@ -54,7 +54,7 @@ public final class JdbcFenceJournal implements FenceJournal {
                 keys.stream().map(BranchKey::transaction).collect(Collectors.toCollection(LinkedHashSet::new));
         // The table's key lacks the cluster.
         Map<BranchKey, FenceKind> rows = new LinkedHashMap<>();
-        jdbc.query(fence.get().table().selectOf(owner, transactions), row -> {
+        jdbc.query(fence.get().table().selectByTransactions(owner, transactions), row -> {
             rows.put(
                     new BranchKey(
                             TransactionId.parse(row.getString("transaction_id")),
@@ -72,7 +72,7 @@ public final class JdbcFenceJournal implements FenceJournal {
     }
 
     @Override
-    public boolean leaveTombstone(BranchKey key) {
+    public boolean writeTombstone(BranchKey key) {
         return fence.get().insertTombstone(owner, key, lockTimeout);
     }
 }

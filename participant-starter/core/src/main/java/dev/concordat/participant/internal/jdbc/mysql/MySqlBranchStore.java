@@ -23,34 +23,34 @@ final class MySqlBranchStore implements BranchStore {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlBranchStore.class);
 
     private final MySqlDatabase database;
-    private final XaRecover prepared;
+    private final XaRecover xaRecover;
     private final TableEngines engines;
 
     MySqlBranchStore(MySqlDatabase database) {
         this.database = database;
-        this.prepared = new XaRecover(database);
+        this.xaRecover = new XaRecover(database);
         this.engines = new TableEngines(database);
     }
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new XaBranch(start, database, engines, prepared);
+        return new XaBranch(start, database, engines, xaRecover);
     }
 
     /** Any user may finish any prepared transaction. */
     @Override
-    public Optional<Found> find(Gid.Owner owner, BranchKey key) {
-        return prepared.find(owner, key).map(gid -> new Found(gid.format(), "", "", true, false));
+    public Optional<PreparedTransaction> find(Gid.Owner owner, BranchKey key) {
+        return xaRecover.find(owner, key).map(gid -> new PreparedTransaction(gid.format(), "", "", true, false));
     }
 
     @Override
     public boolean isPrepared(Gid gid) {
-        return prepared.all().contains(Xid.of(gid, database.schema()));
+        return xaRecover.all().contains(Xid.of(gid, database.schema()));
     }
 
     @Override
     public List<PreparedBranch> inDoubt(Gid.Owner owner) {
-        return prepared.list(owner).ours().stream()
+        return xaRecover.list(owner).owned().stream()
                 .map(branch -> new PreparedBranch(
                         branch.gid().key(), branch.age(), branch.gid().timeout()))
                 .toList();
@@ -59,14 +59,14 @@ final class MySqlBranchStore implements BranchStore {
     /** The locks of a prepared transaction cannot be seen without privileges. */
     @Override
     public List<BlockingBranch> blocking(Gid.Owner owner) {
-        return prepared.list(owner).ours().stream()
+        return xaRecover.list(owner).owned().stream()
                 .map(branch ->
                         new BlockingBranch(branch.gid().key(), Instant.now().minus(branch.age()), List.of()))
                 .toList();
     }
 
     @Override
-    public Performed commit(Gid.Owner owner, String text, @Nullable String role) {
+    public WriteResult commit(Gid.Owner owner, String text, @Nullable String role) {
         Gid gid = Gid.parse(owner, text).orElseThrow();
         PhaseTwoPlan.Effect effect = finish("xa commit ", gid);
         if (effect == PhaseTwoPlan.Effect.DONE && !isCommitted(gid)) {
@@ -75,9 +75,9 @@ final class MySqlBranchStore implements BranchStore {
                             + " database server has been restarted, transaction={}, branch={}",
                     gid.key().transaction(),
                     gid.key().branch());
-            return new Performed(PhaseTwoPlan.Effect.BUSY, false);
+            return new WriteResult(PhaseTwoPlan.Effect.BUSY, false);
         }
-        return new Performed(effect, effect == PhaseTwoPlan.Effect.DONE);
+        return new WriteResult(effect, effect == PhaseTwoPlan.Effect.DONE);
     }
 
     private boolean isCommitted(Gid gid) {
@@ -87,8 +87,8 @@ final class MySqlBranchStore implements BranchStore {
     }
 
     @Override
-    public Performed rollBack(Gid.Owner owner, String gid, @Nullable String role) {
-        return new Performed(finish("xa rollback ", Gid.parse(owner, gid).orElseThrow()), false);
+    public WriteResult rollBack(Gid.Owner owner, String gid, @Nullable String role) {
+        return new WriteResult(finish("xa rollback ", Gid.parse(owner, gid).orElseThrow()), false);
     }
 
     private PhaseTwoPlan.Effect finish(String command, Gid gid) {
@@ -99,7 +99,7 @@ final class MySqlBranchStore implements BranchStore {
         } catch (DataAccessException e) {
             return switch (MySqlErrors.of(e)) {
                 // Finished, being finished, or still bound to its session; the next query shows which.
-                case MySqlErrors.XA_UNKNOWN, MySqlErrors.XA_ROLLED_BACK -> PhaseTwoPlan.Effect.OVERTAKEN;
+                case MySqlErrors.XA_UNKNOWN, MySqlErrors.XA_ROLLED_BACK -> PhaseTwoPlan.Effect.LOST_RACE;
                 default -> throw e;
             };
         }
@@ -107,7 +107,7 @@ final class MySqlBranchStore implements BranchStore {
 
     /** A transaction that the server no longer lists, or not yet again, still holds the lock on its fence row. */
     @Override
-    public Optional<String> stillPending(Gid.Owner owner, BranchKey key) {
+    public Optional<String> pendingReason(Gid.Owner owner, BranchKey key) {
         String locking = database.fence().selectKind(owner, key)
                 + (database.isMariaDb() ? " lock in share mode nowait" : " for share nowait");
         try {
@@ -132,7 +132,7 @@ final class MySqlBranchStore implements BranchStore {
     }
 
     @Override
-    public void forget() {
-        database.forget();
+    public void clearCache() {
+        database.clearCache();
     }
 }

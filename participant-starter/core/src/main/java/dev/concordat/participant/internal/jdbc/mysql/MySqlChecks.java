@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.DatabaseMetaData;
@@ -27,11 +27,11 @@ final class MySqlChecks implements DatabaseChecks {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlChecks.class);
 
     private final MySqlDatabase database;
-    private final XaRecover prepared;
+    private final XaRecover xaRecover;
 
     MySqlChecks(MySqlDatabase database) {
         this.database = database;
-        this.prepared = new XaRecover(database);
+        this.xaRecover = new XaRecover(database);
     }
 
     /** Uses the given connection only, because the pool may have no second one. */
@@ -83,17 +83,17 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
-    public Vitals examine(Gid.Owner owner) {
+    public DatabaseStatus check(Gid.Owner owner) {
         if (!hasFence()) {
-            return new Vitals(Vitals.UNLIMITED, List.of(), List.of(missingFence()), 0);
+            return new DatabaseStatus(DatabaseStatus.UNLIMITED, List.of(), List.of(missingFence()), 0);
         }
-        XaRecover.Listing listing = prepared.list(owner);
+        XaRecover.Listing listing = xaRecover.list(owner);
         List<String> names = Stream.concat(
-                        listing.ours().stream().map(branch -> branch.gid().format()),
+                        listing.owned().stream().map(branch -> branch.gid().format()),
                         listing.others().stream().map(Xid::toString))
                 .toList();
-        long oldest = listing.ours().isEmpty() ? 0 : listing.ours().get(0).age().toSeconds();
-        return new Vitals(Vitals.UNLIMITED, names, List.of(), oldest);
+        long oldest = listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
+        return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
     }
 
     private boolean hasFence() {
@@ -117,7 +117,7 @@ final class MySqlChecks implements DatabaseChecks {
     }
 
     @Override
-    public void examineOnce(String source, Gid.Owner owner) {
+    public void checkOnce(String source, Gid.Owner owner) {
         new XaTrial(database, owner).run().ifPresent(finding -> {
             throw new UnfitDatabaseException(List.of(finding));
         });

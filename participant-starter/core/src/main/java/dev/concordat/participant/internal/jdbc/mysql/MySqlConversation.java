@@ -24,7 +24,7 @@ final class MySqlConversation implements ConversationSql {
     private final Gid.Owner owner;
     private final BranchKey key;
     private final long session;
-    private @Nullable String marked;
+    private @Nullable String markerBranch;
 
     MySqlConversation(MySqlDatabase database, Gid.Owner owner, BranchKey key, long session) {
         this.database = database;
@@ -46,26 +46,26 @@ final class MySqlConversation implements ConversationSql {
 
     @Override
     public String mark(TransactionId transaction, String mark) {
-        marked = MARK + mark;
+        markerBranch = MARK + mark;
         return "insert into " + database.fence().name()
-                + " (transaction_id, branch, participant, kind, coordinator) values ('" + transaction + "', '" + marked
+                + " (transaction_id, branch, participant, kind, coordinator) values ('" + transaction + "', '" + markerBranch
                 + "', '" + owner.participant() + "', 'held', '" + owner.clusterOf(key) + "')";
     }
 
     /** Returns the statement that deletes the mark, if the transaction has one. */
     Optional<String> unmark() {
-        return Optional.ofNullable(marked)
+        return Optional.ofNullable(markerBranch)
                 .map(branch -> "delete" + rows(database, owner, key.transaction()) + " and branch = '" + branch + "'");
     }
 
     /** The access mode cannot change within a transaction, so writes of read-only work are enlisted like any other. */
     @Override
-    public String savepoint(String name, @Nullable String readingSince, boolean onlyReads) {
+    public String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly) {
         return "savepoint " + name;
     }
 
     @Override
-    public Optional<String> endReadOnly(String readingSince) {
+    public Optional<String> endReadOnly(String readOnlySavepoint) {
         return Optional.empty();
     }
 

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
@@ -30,9 +30,9 @@ final class MySqlDatabase {
     private final Sessions sessions = new Sessions();
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
-    private final AtomicReference<@Nullable Facts> facts = new AtomicReference<>();
+    private final AtomicReference<@Nullable SchemaInfo> schemaInfo = new AtomicReference<>();
 
-    private record Facts(String schema, boolean mariaDb, FenceTable fence) {}
+    private record SchemaInfo(String schema, boolean mariaDb, FenceTable fence) {}
 
     MySqlDatabase(DataSource dataSource) {
         this.dataSource = dataSource;
@@ -49,34 +49,34 @@ final class MySqlDatabase {
 
     /** Returns the schema's name; the empty string if the URL names none. */
     String schema() {
-        return facts().schema();
+        return schemaInfo().schema();
     }
 
     boolean isMariaDb() {
-        return facts().mariaDb();
+        return schemaInfo().mariaDb();
     }
 
     FenceTable fence() {
-        return facts().fence();
+        return schemaInfo().fence();
     }
 
-    void forget() {
-        facts.set(null);
+    void clearCache() {
+        schemaInfo.set(null);
     }
 
-    private Facts facts() {
-        Facts known = facts.get();
-        if (known == null) {
-            known = jdbc.query(
+    private SchemaInfo schemaInfo() {
+        SchemaInfo cached = schemaInfo.get();
+        if (cached == null) {
+            cached = jdbc.query(
                             "select coalesce(database(), ''), version()",
-                            (row, number) -> new Facts(
+                            (row, number) -> new SchemaInfo(
                                     row.getString(1),
                                     row.getString(2).contains("MariaDB"),
                                     new FenceTable(quoted(row.getString(1)) + "." + FenceTable.NAME)))
                     .get(0);
-            facts.set(known);
+            schemaInfo.set(cached);
         }
-        return known;
+        return cached;
     }
 
     static String quoted(String name) {
@@ -95,7 +95,7 @@ final class MySqlDatabase {
                 return rows;
             } finally {
                 // The level lasts until a transaction ends, and the query may not have begun one.
-                Connections.cleanUp(statement.getConnection(), () -> statement.execute("rollback"));
+                ConnectionCleanup.cleanUp(statement.getConnection(), () -> statement.execute("rollback"));
             }
         }));
     }

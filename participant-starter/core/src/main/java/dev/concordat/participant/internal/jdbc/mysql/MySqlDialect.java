@@ -39,8 +39,8 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public ConnectionMetadata metadata(Connection connection, boolean current) throws SQLException {
-        return metadata.of(connection, current);
+    public ConnectionMetadata metadata(Connection connection, boolean refresh) throws SQLException {
+        return metadata.of(connection, refresh);
     }
 
     @Override

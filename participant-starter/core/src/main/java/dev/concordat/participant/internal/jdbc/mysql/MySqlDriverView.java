@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -55,8 +55,8 @@ final class MySqlDriverView implements DriverView {
     @Override
     public boolean isSessionOf(Connection connection) {
         try {
-            PhysicalConnection now = physical == null ? null : PhysicalConnection.find(connection);
-            return physical == null || (now != null && now.session().equals(key) && now.id() == id);
+            PhysicalConnection current = physical == null ? null : PhysicalConnection.find(connection);
+            return physical == null || (current != null && current.session().equals(key) && current.id() == id);
         } catch (SQLException closed) {
             return true;
         }
@@ -84,9 +84,9 @@ final class MySqlDriverView implements DriverView {
     public void rollBack() throws SQLException {
         Connection connection = physical();
         if (connection != null && session.inBranch) {
-            Connections.discard(connection);
+            ConnectionCleanup.discard(connection);
         } else if (connection != null && !connection.getAutoCommit()) {
-            Connections.cleanUp(connection, connection::rollback);
+            ConnectionCleanup.cleanUp(connection, connection::rollback);
         }
     }
 

@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -25,7 +25,7 @@ final class MySqlFence implements FenceStore {
 
     private static final int PURGE_TIMEOUT_SECONDS = 10;
     private static final Position START = new Position("1000-01-01 00:00:00", "", "");
-    private static final String AGED =
+    private static final String EXPIRED_CONDITION =
             "participant = ? and coordinator = ? and created_at <= utc_timestamp(6) - interval ? microsecond";
 
     private final MySqlDatabase database;
@@ -77,7 +77,7 @@ final class MySqlFence implements FenceStore {
         try {
             MySqlDatabase.update(connection, sql);
         } finally {
-            Connections.cleanUp(
+            ConnectionCleanup.cleanUp(
                     connection,
                     () -> MySqlDatabase.execute(connection, "set session innodb_lock_wait_timeout = @concordat_wait"));
         }
@@ -98,7 +98,7 @@ final class MySqlFence implements FenceStore {
     }
 
     @Override
-    public List<AgedRow> aged(Gid.Owner owner, Duration retention, @Nullable Position after, int limit) {
+    public List<ExpiredRow> findExpired(Gid.Owner owner, Duration retention, @Nullable Position after, int limit) {
         Position position = after == null ? START : after;
         String sql = """
                 select cast(created_at as char), transaction_id, branch, kind,
@@ -107,10 +107,10 @@ final class MySqlFence implements FenceStore {
                 from %s
                 where %s and created_at >= ? and (created_at > ? or (transaction_id, branch) > (?, ?))
                 order by created_at, transaction_id, branch
-                limit ?""".formatted(table().name(), AGED);
+                limit ?""".formatted(table().name(), EXPIRED_CONDITION);
         return purge.query(
                 sql,
-                (row, number) -> new AgedRow(
+                (row, number) -> new ExpiredRow(
                         new Position(row.getString(1), row.getString(2), row.getString(3)),
                         row.getString(4),
                         Duration.ofMillis(row.getLong(5)),
@@ -128,7 +128,7 @@ final class MySqlFence implements FenceStore {
     /** One transaction for the whole batch, so that it is flushed once. */
     @Override
     public int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys) {
-        String sql = "delete from " + table().name() + " where transaction_id = ? and branch = ? and " + AGED;
+        String sql = "delete from " + table().name() + " where transaction_id = ? and branch = ? and " + EXPIRED_CONDITION;
         return Objects.requireNonNull(purge.execute((ConnectionCallback<Integer>) connection -> {
             connection.setAutoCommit(false);
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -144,7 +144,7 @@ final class MySqlFence implements FenceStore {
                 connection.commit();
                 return deleted;
             } catch (SQLException e) {
-                Connections.cleanUp(connection, connection::rollback);
+                ConnectionCleanup.cleanUp(connection, connection::rollback);
                 throw e;
             } finally {
                 connection.setAutoCommit(true);

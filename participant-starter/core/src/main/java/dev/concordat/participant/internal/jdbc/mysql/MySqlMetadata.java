@@ -30,11 +30,11 @@ final class MySqlMetadata {
     private static final int MAX_DATABASES = 1_000;
 
     private final Sessions sessions;
-    private final Map<Location, Known> databases = new ConcurrentHashMap<>();
+    private final Map<Location, CachedDatabase> databases = new ConcurrentHashMap<>();
 
     private record Location(long server, String schema) {}
 
-    private record Known(DatabaseIdentity identity, String schema, String user) {}
+    private record CachedDatabase(DatabaseIdentity identity, String schema, String user) {}
 
     MySqlMetadata(Sessions sessions) {
         this.sessions = sessions;
@@ -50,37 +50,37 @@ final class MySqlMetadata {
             login = login(connection);
         }
         Location location = new Location(login.server(), login.schema());
-        Known known = databases.get(location);
-        if (known == null || !known.identity().hasStableTag() || (fresh && phaseTwo)) {
-            boolean opens = !connection.getAutoCommit() && physical != null && !physical.inTransaction();
-            known = identify(connection, login, opens);
-            if (!phaseTwo && !known.identity().hasStableTag() && !databases.containsKey(location)) {
-                known = neighbor(login).orElse(known);
+        CachedDatabase cached = databases.get(location);
+        if (cached == null || !cached.identity().hasStableTag() || (fresh && phaseTwo)) {
+            boolean opensTransaction = !connection.getAutoCommit() && physical != null && !physical.inTransaction();
+            cached = identify(connection, login, opensTransaction);
+            if (!phaseTwo && !cached.identity().hasStableTag() && !databases.containsKey(location)) {
+                cached = findOnSameServer(login).orElse(cached);
             }
-            remember(location, known, phaseTwo);
+            cache(location, cached, phaseTwo);
         }
         session.login = login;
         // Any user may finish any prepared transaction, as a superuser may elsewhere.
         return new ConnectionMetadata(
-                known.identity(), known.schema(), login.user(), login.user(), true, "0", login.standby(), 0, false);
+                cached.identity(), cached.schema(), login.user(), login.user(), true, "0", login.standby(), 0, false);
     }
 
-    private void remember(Location location, Known known, boolean phaseTwo) {
+    private void cache(Location location, CachedDatabase cached, boolean phaseTwo) {
         if (databases.size() >= MAX_DATABASES) {
             databases.clear();
         }
-        if (phaseTwo || known.identity().hasStableTag()) {
-            databases.put(location, known);
+        if (phaseTwo || cached.identity().hasStableTag()) {
+            databases.put(location, cached);
         }
     }
 
     /** A transaction spans the whole server, so a connection that the application has moved to another schema keeps its fence. */
-    private Optional<Known> neighbor(Login login) {
+    private Optional<CachedDatabase> findOnSameServer(Login login) {
         return databases.values().stream()
                 .filter(other -> other.identity().started() == login.server()
                         && other.identity().hasStableTag()
                         && other.user().equals(login.user()))
-                .min(Comparator.comparing(Known::schema));
+                .min(Comparator.comparing(CachedDatabase::schema));
     }
 
     private static Login login(Connection connection) throws SQLException {
@@ -92,16 +92,16 @@ final class MySqlMetadata {
         }
     }
 
-    /** {@code opens} is true if the query opens a transaction, which would prevent XA START. */
-    private static Known identify(Connection connection, Login login, boolean opens) throws SQLException {
+    /** {@code opensTransaction} is true if the query opens a transaction, which would prevent XA START. */
+    private static CachedDatabase identify(Connection connection, Login login, boolean opensTransaction) throws SQLException {
         String id = (MySqlFenceSchema.isListed(connection) ? storedId(connection) : Optional.<String>empty())
                 .orElse("started " + Long.toHexString(login.server()));
-        if (opens) {
+        if (opensTransaction) {
             MySqlDatabase.execute(connection, "rollback");
         }
         CRC32 schema = new CRC32();
         schema.update(login.schema().getBytes(StandardCharsets.UTF_8));
-        return new Known(new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
+        return new CachedDatabase(new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
     }
 
     private static Optional<String> storedId(Connection connection) throws SQLException {

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,7 +13,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
 
     private final Connection connection;
     private final MySqlDriverView driver;
-    private boolean ours;
+    private boolean enabled;
 
     MySqlReadOnlySession(Connection connection, MySqlDriverView driver) {
         this.connection = connection;
@@ -21,48 +21,48 @@ final class MySqlReadOnlySession implements ReadOnlySession {
     }
 
     @Override
-    public boolean isOn() {
-        return ours;
+    public boolean isEnabled() {
+        return enabled;
     }
 
     @Override
-    public void on() throws SQLException {
-        if (!ours) {
+    public void enable() throws SQLException {
+        if (!enabled) {
             send(connection, ON);
-            ours = true;
+            enabled = true;
         }
     }
 
     @Override
-    public void onForThisTransaction() throws SQLException {
+    public void enableForTransaction() throws SQLException {
         send(connection, "start transaction read only");
     }
 
     @Override
-    public boolean wasSwitchedOff() {
+    public boolean wasDisabledExternally() {
         return false;
     }
 
     @Override
-    public void off() throws SQLException {
-        if (ours) {
-            ours = false;
+    public void disable() throws SQLException {
+        if (enabled) {
+            enabled = false;
             send(connection, OFF);
         }
     }
 
     @Override
-    public void offInFormerSession() throws SQLException {
-        Connection former = ours ? driver.physical() : null;
-        ours = false;
-        if (former != null) {
-            Connections.cleanUp(former, () -> send(former, OFF));
+    public void disableInPreviousSession() throws SQLException {
+        Connection previous = enabled ? driver.physical() : null;
+        enabled = false;
+        if (previous != null) {
+            ConnectionCleanup.cleanUp(previous, () -> send(previous, OFF));
         }
     }
 
     @Override
-    public void driverModeChanged() throws SQLException {
-        if (ours) {
+    public void onDriverModeChanged() throws SQLException {
+        if (enabled) {
             send(connection, ON);
         }
     }

@@ -88,7 +88,7 @@ final class MySqlRefusals {
     /** Translates a failure of the statements that prepare a branch. */
     static Optional<BranchRefusedException> ofPrepare(BranchKey key, SQLException e) {
         if (MySqlErrors.of(e) == MySqlErrors.DUPLICATE_KEY) {
-            return Optional.of(Refusals.tooLate(key, e));
+            return Optional.of(Refusals.branchAlreadyEnded(key, e));
         }
         return refusal(
                 key,
@@ -115,10 +115,10 @@ final class MySqlRefusals {
     }
 
     private static Optional<BranchRefusedException> refusal(
-            BranchKey key, String what, SQLException e, @Nullable String reason) {
+            BranchKey key, String problem, SQLException e, @Nullable String reason) {
         return Optional.ofNullable(reason)
-                .map(why -> new BranchRefusedException(
-                        key.transaction(), "branch " + key.branch() + " " + what + ": " + why, e));
+                .map(detail -> new BranchRefusedException(
+                        key.transaction(), "branch " + key.branch() + " " + problem + ": " + detail, e));
     }
 
     /** Has the error number and Connector/J's SQLSTATE, by which Spring and Hibernate recognize a lock timeout. */

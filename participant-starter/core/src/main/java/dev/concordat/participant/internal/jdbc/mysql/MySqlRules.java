@@ -12,18 +12,18 @@ import java.util.function.Supplier;
 /** Caches the {@link MySqlTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class MySqlRules implements SqlRules {
 
-    private static final int MAX_REMEMBERED = 2_000;
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final int MAX_CACHED = 2_000;
+    private static final Duration CACHE_TTL = Duration.ofHours(1);
 
-    private final ExpiringCache<String, MySqlTraits> remembered =
-            new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
+    private final ExpiringCache<String, MySqlTraits> cache =
+            new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
 
     @Override
     public MySqlTraits traits(String sql) {
-        return remembered.get(sql).orElseGet(() -> {
-            MySqlTraits found = MySqlTraits.read(sql);
-            remembered.put(sql, found);
-            return found;
+        return cache.get(sql).orElseGet(() -> {
+            MySqlTraits traits = MySqlTraits.parse(sql);
+            cache.put(sql, traits);
+            return traits;
         });
     }
 
@@ -31,17 +31,17 @@ final class MySqlRules implements SqlRules {
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         MySqlTraits traits = traits(sql);
         if (traits.mayEndReadOnly()) {
-            throw Refusals.writesOutside(transaction, null);
+            throw Refusals.autoCommitWrite(transaction, null);
         }
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(transaction, traits.endsTransaction());
+        if (traits.transactionCommand() != null) {
+            throw Refusals.transactionCommand(transaction, traits.transactionCommand());
         }
     }
 
     @Override
     public boolean mayLeaveReadOnlyTransaction(String sql) {
         MySqlTraits traits = traits(sql);
-        return traits.mayEndReadOnly() || traits.endsTransaction() != null;
+        return traits.mayEndReadOnly() || traits.transactionCommand() != null;
     }
 
     @Override

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param targets the tables that its statements write directly, as far as the text shows them
  */
 record MySqlTraits(
-        @Nullable String endsTransaction,
-        boolean goesBack,
-        boolean setsSession,
-        boolean seemsToRead,
+        @Nullable String transactionCommand,
+        boolean rollsBackToSavepoint,
+        boolean setsSessionState,
+        boolean likelyReadOnly,
         boolean mayEndReadOnly,
         boolean precedesTransaction,
         List<Table> targets)
@@ -32,7 +32,7 @@ record MySqlTraits(
     private static final Pattern COMMAND = pattern("(commit|begin(?=(?:\\s+work)?$)|start\\s+transaction"
             + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+"
             + "|set\\s+(?:session\\s+|local\\s+|@@(?:session\\.|local\\.)?)?autocommit)\\b");
-    private static final Pattern GOES_BACK = pattern("rollback\\s+(?:work\\s+)?to\\b");
+    private static final Pattern ROLLBACK_TO_SAVEPOINT = pattern("rollback\\s+(?:work\\s+)?to\\b");
     private static final Pattern SETS_SESSION = pattern("(?:set\\b(?!\\s+(?:transaction|statement)\\b)|use\\b)");
     private static final Pattern SETS_TRANSACTION = pattern("set\\s+transaction\\b");
     private static final Pattern QUERY = pattern("[(\\s]*(?:select|with|values|table|show)\\b");
@@ -53,19 +53,19 @@ record MySqlTraits(
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     }
 
-    static MySqlTraits read(String sql) {
+    static MySqlTraits parse(String sql) {
         List<String> statements = SqlScanner.statements(sql);
         return new MySqlTraits(
                 matches(statements, COMMAND)
-                        .map(found -> found.group(1).toUpperCase(Locale.ROOT))
+                        .map(match -> match.group(1).toUpperCase(Locale.ROOT))
                         .findFirst()
                         .orElse(null),
-                matches(statements, GOES_BACK).findAny().isPresent(),
+                matches(statements, ROLLBACK_TO_SAVEPOINT).findAny().isPresent(),
                 matches(statements, SETS_SESSION).findAny().isPresent(),
                 statements.stream()
-                        .allMatch(one -> QUERY.matcher(one).lookingAt()
-                                && !WRITES.matcher(one).find()),
-                statements.stream().anyMatch(one -> READ_WRITE.matcher(one).find()),
+                        .allMatch(statement -> QUERY.matcher(statement).lookingAt()
+                                && !WRITES.matcher(statement).find()),
+                statements.stream().anyMatch(statement -> READ_WRITE.matcher(statement).find()),
                 statements.size() == 1
                         && SETS_TRANSACTION.matcher(statements.get(0)).lookingAt(),
                 TARGETS.stream()
@@ -79,10 +79,10 @@ record MySqlTraits(
         return statements.stream().map(pattern::matcher).filter(Matcher::lookingAt);
     }
 
-    private static Table table(Matcher found) {
-        String first = found.group(1).replace("`", "");
-        return found.group(2) == null
+    private static Table table(Matcher match) {
+        String first = match.group(1).replace("`", "");
+        return match.group(2) == null
                 ? new Table(null, first)
-                : new Table(first, found.group(2).replace("`", ""));
+                : new Table(first, match.group(2).replace("`", ""));
     }
 }

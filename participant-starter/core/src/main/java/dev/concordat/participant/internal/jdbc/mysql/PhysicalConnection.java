@@ -11,8 +11,8 @@ interface PhysicalConnection {
 
     /** Returns the driver's connection; null if there is none, or a wrapper does not expose it. */
     static @Nullable PhysicalConnection find(Connection connection) throws SQLException {
-        PhysicalConnection found = Present.MARIADB ? MariaDb.find(connection) : null;
-        return found == null && Present.CONNECTOR_J ? ConnectorJ.find(connection) : found;
+        PhysicalConnection found = AvailableDrivers.MARIADB ? MariaDb.find(connection) : null;
+        return found == null && AvailableDrivers.CONNECTOR_J ? ConnectorJ.find(connection) : found;
     }
 
     Connection connection();
@@ -35,12 +35,12 @@ interface PhysicalConnection {
     }
 
     /** Which drivers are on the class path. The classes below are loaded only for those. */
-    final class Present {
-        private static final ClassLoader LOADER = Present.class.getClassLoader();
+    final class AvailableDrivers {
+        private static final ClassLoader LOADER = AvailableDrivers.class.getClassLoader();
         private static final boolean MARIADB = ClassUtils.isPresent("org.mariadb.jdbc.client.Context", LOADER);
         private static final boolean CONNECTOR_J = ClassUtils.isPresent("com.mysql.cj.jdbc.JdbcConnection", LOADER);
 
-        private Present() {}
+        private AvailableDrivers() {}
     }
 
     /** MariaDB Connector/J 3 or later. */

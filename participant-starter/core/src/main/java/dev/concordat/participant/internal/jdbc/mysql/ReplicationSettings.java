@@ -37,10 +37,10 @@ record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
 
     List<Diagnosis> risks() {
         // MariaDB and MySQL's older plugin use the older names.
-        boolean older = values.containsKey("rpl_semi_sync_master_enabled");
-        String prefix = older ? "rpl_semi_sync_master_" : "rpl_semi_sync_source_";
-        if (is(prefix + "enabled", "ON")) {
-            return semisynchronousRisks(prefix, prefix + (older ? "wait_no_slave" : "wait_no_replica"));
+        boolean legacyNames = values.containsKey("rpl_semi_sync_master_enabled");
+        String prefix = legacyNames ? "rpl_semi_sync_master_" : "rpl_semi_sync_source_";
+        if (hasValue(prefix + "enabled", "ON")) {
+            return semisynchronousRisks(prefix, prefix + (legacyNames ? "wait_no_slave" : "wait_no_replica"));
         }
         return listsReplicas || number("slaves_connected") > 0 || number(prefix + "clients") > 0
                 ? List.of(new Diagnosis(
@@ -51,7 +51,7 @@ record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
 
     private List<Diagnosis> semisynchronousRisks(String prefix, String waitWithoutReplica) {
         List<Diagnosis> risks = new ArrayList<>();
-        if (is(prefix + "wait_point", "AFTER_COMMIT")) {
+        if (hasValue(prefix + "wait_point", "AFTER_COMMIT")) {
             risks.add(new Diagnosis(
                     prefix + "wait_point is AFTER_COMMIT, so a branch is visible before a replica has it",
                     "Set " + prefix + "wait_point=AFTER_SYNC."));
@@ -62,17 +62,17 @@ record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
                             + " ms, after which replication becomes asynchronous",
                     "Set " + prefix + "timeout=4294967295."));
         }
-        if (is(waitWithoutReplica, "OFF")) {
+        if (hasValue(waitWithoutReplica, "OFF")) {
             risks.add(new Diagnosis(
                     waitWithoutReplica + " is OFF, so replication becomes asynchronous when the replicas disconnect",
                     "Set " + waitWithoutReplica + "=ON."));
         }
-        if (is(prefix + "status", "OFF")) {
+        if (hasValue(prefix + "status", "OFF")) {
             risks.add(new Diagnosis(
                     "semisynchronous replication has fallen back to asynchronous",
                     "Connect a semisynchronous replica and let it catch up."));
         }
-        if (is("binlog_format", "STATEMENT")) {
+        if (hasValue("binlog_format", "STATEMENT")) {
             risks.add(new Diagnosis(
                     "binlog_format is STATEMENT, with which prepared branches can block a replica",
                     "Set binlog_format=ROW."));
@@ -80,7 +80,7 @@ record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
         return risks;
     }
 
-    private boolean is(String name, String value) {
+    private boolean hasValue(String name, String value) {
         return value.equals(values.get(name));
     }
 

@@ -25,14 +25,14 @@ record ServerVariables(Map<String, String> values) {
 
     /** Returns what prevents the server from participating. */
     List<Diagnosis> findings() {
-        Matcher other = WITHOUT_XA.matcher(get("version") + " " + get("version_comment"));
-        if (other.find()) {
+        Matcher unsupported = WITHOUT_XA.matcher(get("version") + " " + get("version_comment"));
+        if (unsupported.find()) {
             return List.of(new Diagnosis(
-                    "the server is " + other.group() + ", which has no usable XA transactions",
+                    "the server is " + unsupported.group() + ", which has no usable XA transactions",
                     "Use MySQL or MariaDB."));
         }
         List<Diagnosis> findings = new ArrayList<>();
-        tooOld().ifPresent(findings::add);
+        checkVersion().ifPresent(findings::add);
         if (get("wsrep_on").equals("ON")) {
             findings.add(new Diagnosis(
                     "the server is a node of a Galera cluster (wsrep_on=ON), which does not support XA transactions",
@@ -54,7 +54,7 @@ record ServerVariables(Map<String, String> values) {
         return findings;
     }
 
-    private Optional<Diagnosis> tooOld() {
+    private Optional<Diagnosis> checkVersion() {
         boolean mariaDb = get("version").contains("MariaDB");
         int major = mariaDb ? 10 : 8;
         int minor = mariaDb ? 11 : 4;
@@ -62,13 +62,13 @@ record ServerVariables(Map<String, String> values) {
         if (!version.lookingAt()) {
             return Optional.empty();
         }
-        int found = Integer.parseInt(version.group(1));
-        if (found > major || (found == major && Integer.parseInt(version.group(2)) >= minor)) {
+        int actualMajor = Integer.parseInt(version.group(1));
+        if (actualMajor > major || (actualMajor == major && Integer.parseInt(version.group(2)) >= minor)) {
             return Optional.empty();
         }
         String product = mariaDb ? "MariaDB " : "MySQL ";
         return Optional.of(new Diagnosis(
-                "the server is " + product + found + "." + version.group(2) + ", and global transactions need "
+                "the server is " + product + actualMajor + "." + version.group(2) + ", and global transactions need "
                         + product + major + "." + minor + " or later",
                 "Upgrade the server."));
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps what the starter knows about each server session for as long as the driver has it. Thread-safe. */
 final class Sessions {
 
-    private final Map<Object, Session> known = new WeakHashMap<>();
+    private final Map<Object, Session> sessions = new WeakHashMap<>();
 
     /** One server session. Its fields are written by the thread that has the connection. */
     static final class Session {
@@ -44,10 +44,10 @@ final class Sessions {
         if (physical == null) {
             return new Session(0);
         }
-        Session session = known.get(physical.session());
+        Session session = sessions.get(physical.session());
         if (session == null || session.id != physical.id()) {
             session = new Session(physical.id());
-            known.put(physical.session(), session);
+            sessions.put(physical.session(), session);
         }
         return session;
     }

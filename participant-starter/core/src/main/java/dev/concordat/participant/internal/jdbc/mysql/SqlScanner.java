@@ -15,59 +15,59 @@ final class SqlScanner {
     static List<String> statements(String sql) {
         List<String> statements = new ArrayList<>();
         StringBuilder code = new StringBuilder();
-        int at = 0;
-        while (at < sql.length()) {
-            if (sql.charAt(at) == ';') {
+        int position = 0;
+        while (position < sql.length()) {
+            if (sql.charAt(position) == ';') {
                 statements.add(code.toString());
                 code.setLength(0);
-                at++;
+                position++;
             } else {
-                at = scan(sql, at, code);
+                position = scan(sql, position, code);
             }
         }
         statements.add(code.toString());
         return statements.stream()
                 .map(String::strip)
-                .filter(one -> !one.isEmpty())
+                .filter(statement -> !statement.isEmpty())
                 .toList();
     }
 
     /** Appends the code of the token at this position, and returns the position after it. */
-    private static int scan(String sql, int at, StringBuilder code) {
-        char first = sql.charAt(at);
+    private static int scan(String sql, int position, StringBuilder code) {
+        char first = sql.charAt(position);
         if (first == '\'' || first == '"') {
             code.append("''");
-            return afterLiteral(sql, at);
+            return afterLiteral(sql, position);
         }
         if (first == '`') {
-            int end = after(sql, "`", at + 1);
-            code.append(sql, at, end);
+            int end = after(sql, "`", position + 1);
+            code.append(sql, position, end);
             return end;
         }
-        int end = afterComment(sql, at);
-        code.append(end == at ? first : ' ');
-        return Math.max(end, at + 1);
+        int end = afterComment(sql, position);
+        code.append(end == position ? first : ' ');
+        return Math.max(end, position + 1);
     }
 
-    /** Returns {@code at} if no comment begins there. */
-    private static int afterComment(String sql, int at) {
-        if (sql.startsWith("/*", at)) {
-            Matcher executable = EXECUTABLE.matcher(sql).region(at, sql.length());
-            return executable.lookingAt() ? executable.end() : after(sql, "*/", at + 2);
+    /** Returns {@code position} if no comment begins there. */
+    private static int afterComment(String sql, int position) {
+        if (sql.startsWith("/*", position)) {
+            Matcher executable = EXECUTABLE.matcher(sql).region(position, sql.length());
+            return executable.lookingAt() ? executable.end() : after(sql, "*/", position + 2);
         }
-        if (sql.startsWith("*/", at) && !sql.startsWith("*/*", at)) {
-            return at + 2;
+        if (sql.startsWith("*/", position) && !sql.startsWith("*/*", position)) {
+            return position + 2;
         }
-        boolean dashes = sql.startsWith("--", at) && (at + 2 == sql.length() || sql.charAt(at + 2) <= ' ');
-        return dashes || sql.charAt(at) == '#' ? after(sql, "\n", at) : at;
+        boolean dashes = sql.startsWith("--", position) && (position + 2 == sql.length() || sql.charAt(position + 2) <= ' ');
+        return dashes || sql.charAt(position) == '#' ? after(sql, "\n", position) : position;
     }
 
     private static int afterLiteral(String sql, int start) {
-        int at = start + 1;
-        while (at < sql.length() && sql.charAt(at) != sql.charAt(start)) {
-            at += sql.charAt(at) == '\\' ? 2 : 1;
+        int position = start + 1;
+        while (position < sql.length() && sql.charAt(position) != sql.charAt(start)) {
+            position += sql.charAt(position) == '\\' ? 2 : 1;
         }
-        return at + 1;
+        return position + 1;
     }
 
     private static int after(String sql, String end, int from) {

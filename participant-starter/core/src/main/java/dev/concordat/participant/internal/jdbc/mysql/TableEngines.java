@@ -10,14 +10,14 @@ import java.util.List;
 final class TableEngines {
 
     private static final int MAX_TABLES = 10_000;
-    private static final Duration KEPT = Duration.ofMinutes(1);
+    private static final Duration CACHE_TTL = Duration.ofMinutes(1);
     static final String NON_TRANSACTIONAL = "table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and engine <> 'InnoDB'";
-    private static final String OTHERS =
+    private static final String FROM_NON_TRANSACTIONAL =
             " from information_schema.tables where table_schema = ? and " + NON_TRANSACTIONAL;
 
     private final MySqlDatabase database;
-    private final ExpiringCache<Table, Boolean> safe = new ExpiringCache<>(MAX_TABLES, KEPT, System::nanoTime);
-    private final ExpiringCache<String, Boolean> affected = new ExpiringCache<>(1, KEPT, System::nanoTime);
+    private final ExpiringCache<Table, Boolean> transactionalTables = new ExpiringCache<>(MAX_TABLES, CACHE_TTL, System::nanoTime);
+    private final ExpiringCache<String, Boolean> affectedSchemas = new ExpiringCache<>(1, CACHE_TTL, System::nanoTime);
 
     TableEngines(MySqlDatabase database) {
         this.database = database;
@@ -25,28 +25,28 @@ final class TableEngines {
 
     /** Rejects a write to such a table before it happens. */
     void requireTransactional(BranchKey key, Table table) {
-        if (safe.get(table).isPresent()) {
+        if (transactionalTables.get(table).isPresent()) {
             return;
         }
         String schema = table.schema() == null ? database.schema() : table.schema();
         List<String> engines = database.jdbc()
                 .query(
-                        "select engine" + OTHERS + " and table_name = ?",
+                        "select engine" + FROM_NON_TRANSACTIONAL + " and table_name = ?",
                         (row, number) -> row.getString(1),
                         schema,
                         table.name());
         if (!engines.isEmpty()) {
-            affected.put(database.schema(), true);
+            affectedSchemas.put(database.schema(), true);
             throw MySqlRefusals.nonTransactional(key, table.name(), engines.get(0));
         }
-        safe.put(table, true);
+        transactionalTables.put(table, true);
     }
 
     /** Whether a trigger, view or stored program could write such a table in this schema. */
     boolean anyIsNonTransactional() {
-        return affected.get(database.schema()).orElseGet(() -> {
+        return affectedSchemas.get(database.schema()).orElseGet(() -> {
             boolean any = !nonTransactional().isEmpty();
-            affected.put(database.schema(), any);
+            affectedSchemas.put(database.schema(), any);
             return any;
         });
     }
@@ -55,7 +55,7 @@ final class TableEngines {
     List<String> nonTransactional() {
         return database.jdbc()
                 .query(
-                        "select table_name, engine" + OTHERS + " order by table_name",
+                        "select table_name, engine" + FROM_NON_TRANSACTIONAL + " order by table_name",
                         (row, number) -> row.getString(1) + " (" + row.getString(2) + ")",
                         database.schema());
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -33,7 +33,7 @@ final class XaBranch implements OpenBranch {
     private final MySqlDriverView driver;
     private final MySqlDatabase database;
     private final TableEngines engines;
-    private final XaRecover prepared;
+    private final XaRecover xaRecover;
     private final MySqlConversation conversation;
     private final TemporaryTables temporaryTables;
     private final Duration timeout;
@@ -41,7 +41,7 @@ final class XaBranch implements OpenBranch {
     private final boolean readOnly;
     private volatile Phase phase = Phase.NONE;
     private boolean used;
-    private boolean seemsToRead = true;
+    private boolean likelyReadOnly = true;
     private @Nullable SQLException rolledBackBy;
 
     /** What the session has. */
@@ -52,13 +52,13 @@ final class XaBranch implements OpenBranch {
         IN_DOUBT
     }
 
-    XaBranch(BranchStart start, MySqlDatabase database, TableEngines engines, XaRecover prepared) {
+    XaBranch(BranchStart start, MySqlDatabase database, TableEngines engines, XaRecover xaRecover) {
         this.key = start.key();
         this.start = start;
         this.driver = (MySqlDriverView) start.driver();
         this.database = database;
         this.engines = engines;
-        this.prepared = prepared;
+        this.xaRecover = xaRecover;
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
         this.temporaryTables = new TemporaryTables(database);
         Xid xid = Xid.of(new Gid(start.owner(), key, start.timeLeft()), database.schema());
@@ -87,36 +87,36 @@ final class XaBranch implements OpenBranch {
             cleanUpAfterStart(connection, e);
             throw MySqlRefusals.ofStart(key, e).orElseThrow(() -> e);
         }
-        enter(Phase.ACTIVE);
+        transitionTo(Phase.ACTIVE);
     }
 
     private void cleanUpAfterStart(Connection connection, SQLException e) throws SQLException {
         int error = MySqlErrors.of(e);
         if (error == MySqlErrors.XA_DUPLICATE) {
             // Otherwise SET TRANSACTION would apply to the next transaction on this connection.
-            Connections.cleanUp(connection, () -> MySqlDatabase.execute(connection, "rollback"));
+            ConnectionCleanup.cleanUp(connection, () -> MySqlDatabase.execute(connection, "rollback"));
         } else if (error != MySqlErrors.XA_OUTSIDE && error != MySqlErrors.IN_TRANSACTION) {
-            Connections.discard(connection);
+            ConnectionCleanup.discard(connection);
         }
     }
 
-    private void enter(Phase next) {
+    private void transitionTo(Phase next) {
         phase = next;
         driver.session().inBranch = next != Phase.NONE;
     }
 
     @Override
-    public void uses(@Nullable String sql) throws SQLException {
+    public void inspectSql(@Nullable String sql) throws SQLException {
         requireNotRolledBack();
         if (sql == null) {
-            seemsToRead = false;
+            likelyReadOnly = false;
             return;
         }
         MySqlTraits traits = driver.rules().traits(sql);
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(key.transaction(), traits.endsTransaction());
+        if (traits.transactionCommand() != null) {
+            throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
-        seemsToRead &= traits.seemsToRead();
+        likelyReadOnly &= traits.likelyReadOnly();
         traits.targets().forEach(table -> engines.requireTransactional(key, table));
         temporaryTables.record(sql);
     }
@@ -130,31 +130,31 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public void runs(Statement statement) {
+    public void beforeStatement(Statement statement) {
         used = true;
     }
 
     @Override
-    public void rests() {}
+    public void afterStatement() {}
 
     @Override
-    public void hasWritten() {
-        seemsToRead = false;
+    public void markWritten() {
+        likelyReadOnly = false;
     }
 
     @Override
-    public void isPassedBy() {
+    public void onUnwrap() {
         temporaryTables.recordUnknown();
         used = true;
     }
 
     @Override
-    public Exception explains(SQLException e) {
+    public Exception translateFailure(SQLException e) {
         if (MySqlErrors.hasRolledBack(e)) {
             rolledBackBy = e;
         }
         if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
-            return MySqlRefusals.lockTimeout(key, prepared.sibling(start.owner(), key), e);
+            return MySqlRefusals.lockTimeout(key, xaRecover.sibling(start.owner(), key), e);
         }
         if (start.session().standby()
                 && (driver.isReadOnlyViolation(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY)) {
@@ -166,7 +166,7 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public boolean isGone() {
+    public boolean hasEnded() {
         return false;
     }
 
@@ -181,15 +181,15 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public Work leftOpen(Connection connection) {
+    public Work uncommittedWork(Connection connection) {
         if (readOnly || !used) {
             return Work.READ;
         }
-        return seemsToRead && rolledBackBy == null ? Work.UNKNOWN : Work.WRITTEN;
+        return likelyReadOnly && rolledBackBy == null ? Work.UNKNOWN : Work.WRITTEN;
     }
 
     @Override
-    public void isOver() {}
+    public void onEnd() {}
 
     /** The timeout is part of the name, which was fixed at the start. */
     @Override
@@ -198,7 +198,7 @@ final class XaBranch implements OpenBranch {
     }
 
     @Override
-    public boolean needsPrepare(Connection connection, Duration timeLeft, Voting voting) throws SQLException {
+    public boolean needsPrepare(Connection connection, Duration timeLeft, VoteContext context) throws SQLException {
         requireNotRolledBack();
         if (driver.replaysTransactions()) {
             // Otherwise a lost session would go unnoticed until its replay, which may read other values, is prepared.
@@ -214,17 +214,17 @@ final class XaBranch implements OpenBranch {
     @Override
     public void commitReadOnly(Connection connection) throws SQLException {
         xa.rollBack(connection);
-        enter(Phase.NONE);
+        transitionTo(Phase.NONE);
     }
 
     @Override
-    public void prepare(Connection connection, Gid gid, Voting voting) throws SQLException {
+    public void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException {
         List<String> writes = new ArrayList<>();
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(gid.owner(), key));
-        voting.prepare(gid, () -> {
+        context.prepare(gid, () -> {
             try {
-                sendPrepare(connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), voting);
+                sendPrepare(connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
             } catch (SQLException e) {
                 if (phase != Phase.ACTIVE
                         || MySqlErrors.of(e) != MySqlErrors.SIGNAL
@@ -232,29 +232,29 @@ final class XaBranch implements OpenBranch {
                     throw e;
                 }
                 temporaryTables.requireNoOtherCause(key);
-                sendPrepare(connection, writes, false, voting);
+                sendPrepare(connection, writes, false, context);
             }
         });
-        enter(Phase.NONE);
+        transitionTo(Phase.NONE);
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
-            Connections.discard(connection);
+            ConnectionCleanup.discard(connection);
         }
     }
 
-    private void sendPrepare(Connection connection, List<String> writes, boolean checkEngines, Voting voting)
+    private void sendPrepare(Connection connection, List<String> writes, boolean checkEngines, VoteContext context)
             throws SQLException {
-        enter(Phase.IN_DOUBT);
+        transitionTo(Phase.IN_DOUBT);
         try {
             xa.prepare(connection, writes, checkEngines);
         } catch (SQLException e) {
             if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
-                Connections.discard(connection);
+                ConnectionCleanup.discard(connection);
                 throw e;
             }
-            enter(Phase.ACTIVE);
+            transitionTo(Phase.ACTIVE);
             if (MySqlErrors.isInXaState(e, "NON-EXISTING")) {
-                throw voting.endedUnseen();
+                throw context.onEndedExternally();
             }
             throw e;
         }
@@ -264,29 +264,29 @@ final class XaBranch implements OpenBranch {
     public void rollBack(Connection connection) throws SQLException {
         if (!driver.isSessionOf(connection)) {
             // The driver may have replayed XA START in the new session.
-            Connections.discard(connection);
+            ConnectionCleanup.discard(connection);
             driver.rollBack();
         } else if (phase == Phase.NONE) {
-            Connections.cleanUp(connection, connection::rollback);
+            ConnectionCleanup.cleanUp(connection, connection::rollback);
         } else if (phase == Phase.IN_DOUBT) {
-            Connections.discard(connection);
+            ConnectionCleanup.discard(connection);
         } else {
             try {
                 xa.rollBack(connection);
-                enter(Phase.NONE);
+                transitionTo(Phase.NONE);
             } catch (SQLException e) {
                 LOG.debug(
                         "Could not roll back a branch, so its connection is closed, transaction={}, branch={}",
                         key.transaction(),
                         key.branch(),
                         e);
-                Connections.discard(connection);
+                ConnectionCleanup.discard(connection);
             }
         }
     }
 
     @Override
-    public Exception explainsVote(SQLException e) {
+    public Exception translateVoteFailure(SQLException e) {
         return MySqlRefusals.ofPrepare(key, e)
                 .<Exception>map(refused -> refused)
                 .orElse(e);

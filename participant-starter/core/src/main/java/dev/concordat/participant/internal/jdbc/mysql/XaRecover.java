@@ -31,9 +31,9 @@ final class XaRecover {
     /**
      * All prepared transactions of the server.
      *
-     * @param ours oldest first
+     * @param owned oldest first
      */
-    record Listing(List<Branch> ours, List<Xid> others) {}
+    record Listing(List<Branch> owned, List<Xid> others) {}
 
     private record Row(String gtrid, String cluster, Duration age) {}
 
@@ -79,17 +79,17 @@ final class XaRecover {
         Map<String, Row> rows = rows(
                 owner,
                 all.stream().filter(xid -> xid.bqual().startsWith(prefix)).toList());
-        List<Branch> ours = new ArrayList<>();
+        List<Branch> owned = new ArrayList<>();
         List<Xid> others = new ArrayList<>();
         for (Xid xid : all) {
             Row row = rows.getOrDefault(xid.gtrid(), new Row(xid.gtrid(), owner.cluster(), Duration.ZERO));
             Optional<Gid> gid = xid.bqual().startsWith(prefix)
                     ? xid.gid(owner, row.cluster(), database.schema())
                     : Optional.empty();
-            gid.ifPresentOrElse(found -> ours.add(new Branch(found, row.age())), () -> others.add(xid));
+            gid.ifPresentOrElse(found -> owned.add(new Branch(found, row.age())), () -> others.add(xid));
         }
-        ours.sort(Comparator.comparing(Branch::age).reversed());
-        return new Listing(ours, others);
+        owned.sort(Comparator.comparing(Branch::age).reversed());
+        return new Listing(owned, others);
     }
 
     private Map<String, Row> rows(Gid.Owner owner, List<Xid> xids) {
@@ -110,6 +110,6 @@ final class XaRecover {
                         sql,
                         (row, number) -> new Row(row.getString(1), row.getString(2), Duration.ofMillis(row.getLong(3))))
                 .stream()
-                .collect(Collectors.toMap(Row::gtrid, row -> row, (one, same) -> one));
+                .collect(Collectors.toMap(Row::gtrid, row -> row, (first, duplicate) -> first));
     }
 }

@@ -17,11 +17,11 @@ final class XaStatements {
     /** A rollback to a savepoint warns if the transaction has written a non-transactional table at any time. */
     private static final String SAVEPOINT = "savepoint concordat_engines";
 
-    private static final String BACK = "rollback to " + SAVEPOINT;
+    private static final String ROLLBACK_TO_SAVEPOINT = "rollback to " + SAVEPOINT;
     private static final List<String> ENGINE_CHECK = List.of(
             "declare exit handler for " + MySqlErrors.INCOMPLETE_ROLLBACK + " signal sqlstate '45000'",
             SAVEPOINT,
-            BACK);
+            ROLLBACK_TO_SAVEPOINT);
 
     private final boolean mariaDb;
     private final String xid;
@@ -69,7 +69,7 @@ final class XaStatements {
     private static void requireTransactional(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(SAVEPOINT);
-            statement.execute(BACK);
+            statement.execute(ROLLBACK_TO_SAVEPOINT);
             for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
                 if (warning.getErrorCode() == MySqlErrors.INCOMPLETE_ROLLBACK) {
                     throw new SQLException(warning.getMessage(), "45000", MySqlErrors.SIGNAL);

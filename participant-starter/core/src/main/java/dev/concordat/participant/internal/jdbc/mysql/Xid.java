@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 record Xid(String gtrid, String bqual, long format) {
 
-    private static final Duration LONGEST = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final Duration MAX_TIMEOUT = Duration.ofMillis(Integer.MAX_VALUE);
 
     static Xid of(Gid gid, String schema) {
 
@@ -27,7 +27,7 @@ record Xid(String gtrid, String bqual, long format) {
                 gid.key().transaction() + ":" + gid.key().branch(),
                 XaNames.qualifier(
                         gid.owner().participant().value(), schema, gid.owner().clusterOf(gid.key())),
-                Math.min(gid.timeout().toMillis(), LONGEST.toMillis()));
+                Math.min(gid.timeout().toMillis(), MAX_TIMEOUT.toMillis()));
     }
 
     /** Returns how the bqual of this participant's branches in this schema begins, for all clusters. */

@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class BlockingBranches {
 
     /** The locks of a prepared transaction belong to no process; the lock on its own xid identifies their holder. */
-    private static final String HELD = """
+    private static final String QUERY = """
             with held as (select * from pg_locks where pid is null),
             locked as (
               select held.virtualtransaction as holder, array_agg(distinct held.relation::regclass::text) as tables
@@ -41,8 +41,8 @@ final class BlockingBranches {
     }
 
     /** Returns the prepared branches, oldest first. */
-    List<BlockingBranch> look() {
-        return jdbc.query(HELD, (row, number) -> read(row), Gid.PREFIX).stream()
+    List<BlockingBranch> list() {
+        return jdbc.query(QUERY, (row, number) -> read(row), Gid.PREFIX).stream()
                 .flatMap(Optional::stream)
                 .toList();
     }

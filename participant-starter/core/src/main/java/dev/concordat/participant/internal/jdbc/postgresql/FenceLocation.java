@@ -16,7 +16,7 @@ final class FenceLocation implements Supplier<FenceTable> {
             + " where c.oid = pg_catalog.to_regclass('" + FenceTable.NAME + "')";
 
     private final JdbcTemplate jdbc;
-    private final AtomicReference<@Nullable FenceTable> found = new AtomicReference<>();
+    private final AtomicReference<@Nullable FenceTable> cache = new AtomicReference<>();
 
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     FenceLocation(DataSource phaseTwo) {
@@ -30,9 +30,9 @@ final class FenceLocation implements Supplier<FenceTable> {
      */
     @Override
     public FenceTable get() {
-        FenceTable known = found.get();
-        if (known != null) {
-            return known;
+        FenceTable cached = cache.get();
+        if (cached != null) {
+            return cached;
         }
         List<String> schemas = jdbc.query(SCHEMA, (row, number) -> row.getString(1));
         if (schemas.isEmpty()) {
@@ -43,7 +43,7 @@ final class FenceLocation implements Supplier<FenceTable> {
         }
         String schema = schemas.get(0);
         FenceTable table = inSchema(schema);
-        found.set(table);
+        cache.set(table);
         return table;
     }
 

@@ -19,7 +19,7 @@ final class GuardedCommit {
             + "; select ('no reader, but transaction ' || pg_catalog.pg_current_xact_id_if_assigned()::text)::int;"
             + " commit";
 
-    private static final String GO_ON = "rollback to savepoint " + SAVEPOINT + "; release savepoint " + SAVEPOINT;
+    private static final String RESTORE_SAVEPOINT = "rollback to savepoint " + SAVEPOINT + "; release savepoint " + SAVEPOINT;
     private static final String INVALID_TEXT = "22P02";
 
     private GuardedCommit() {}
@@ -37,7 +37,7 @@ final class GuardedCommit {
         // A driver that sets its own savepoints has already rolled back to one.
         if (driver.state() == DriverView.State.FAILED) {
             try (Statement statement = connection.createStatement()) {
-                statement.execute(GO_ON);
+                statement.execute(RESTORE_SAVEPOINT);
             }
         }
         return false;

@@ -18,20 +18,20 @@ final class GuardedPrepare {
      * that the application set. The role is reset after that, because a prepared transaction belongs to the role that
      * prepares it.
      *
-     * @param bound the statement returned by {@link #bound} or {@link #boundUnlessSet}
+     * @param lockTimeoutSql the statement returned by {@link #setLockTimeout} or {@link #setLockTimeoutIfUnset}
      */
-    static String sql(Gid gid, String bound, FenceTable fence, String role) {
-        return bound + "; set constraints all immediate; " + role + fence.insertWork(gid.owner(), gid.key())
+    static String sql(Gid gid, String lockTimeoutSql, FenceTable fence, String role) {
+        return lockTimeoutSql + "; set constraints all immediate; " + role + fence.insertWork(gid.owner(), gid.key())
                 + "; prepare transaction '" + gid.format() + "'";
     }
 
     /** Returns SQL that sets the lock timeout, a duration in PostgreSQL's format, for the rest of the transaction. */
-    static String bound(String lockTimeout) {
+    static String setLockTimeout(String lockTimeout) {
         return "set local lock_timeout = '" + lockTimeout + "'";
     }
 
-    /** Like {@link #bound}, but keeps a timeout that the application may have set, which only the server can detect. */
-    static String boundUnlessSet(String lockTimeout) {
+    /** Like {@link #setLockTimeout}, but keeps a timeout that the application may have set, which only the server can detect. */
+    static String setLockTimeoutIfUnset(String lockTimeout) {
         return "select pg_catalog.set_config('lock_timeout', '" + lockTimeout + "', true)"
                 + " where pg_catalog.current_setting('lock_timeout') = '0'";
     }

@@ -108,7 +108,7 @@ final class LockInspector {
             @Nullable String tables,
             @Nullable String holder) {
 
-        String what() {
+        String lockDescription() {
             return tables == null ? "a lock" : "a lock on " + tables;
         }
     }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -30,92 +30,92 @@ final class PostgresBranch implements OpenBranch {
 
     private final BranchKey key;
     private final PostgresDriver driver;
-    private final Notifiers notifiers;
-    private final BranchWatch watch;
+    private final NotifySources notifySources;
+    private final LockWaitWatchdog watchdog;
     private final PostgresPrepare prepare;
-    private final StatementWait waiting;
-    private final String usualBound;
+    private final StatementWait statementWait;
+    private final String defaultLockTimeout;
     private final Set<String> queries = new HashSet<>();
     private boolean written;
     private boolean mayNotify;
     private boolean executed;
     private boolean wasOpen;
-    private boolean passedBy;
-    private boolean mayBound;
-    private boolean seemsToRead = true;
+    private boolean unwrapped;
+    private boolean maySetLockTimeout;
+    private boolean likelyReadOnly = true;
 
-    PostgresBranch(BranchStart start, Notifiers notifiers, BranchWatch watch, PostgresPrepare prepare) {
+    PostgresBranch(BranchStart start, NotifySources notifySources, LockWaitWatchdog watchdog, PostgresPrepare prepare) {
         this.key = start.key();
         this.driver = (PostgresDriver) start.driver();
-        this.notifiers = notifiers;
-        this.watch = watch;
+        this.notifySources = notifySources;
+        this.watchdog = watchdog;
         this.prepare = prepare;
-        this.waiting = new StatementWait(key, start.session().backend(), start.lockTimeout());
-        boolean boundsItself = start.session().boundsWaits();
-        if (boundsItself) {
-            waiting.boundByTheApplication();
+        this.statementWait = new StatementWait(key, start.session().backend(), start.lockTimeout());
+        boolean hasOwnLockTimeout = start.session().hasLockTimeout();
+        if (hasOwnLockTimeout) {
+            statementWait.markApplicationTimeout();
         }
-        this.usualBound = boundsItself
+        this.defaultLockTimeout = hasOwnLockTimeout
                 ? start.session().lockTimeout()
                 : start.lockTimeout().toMillis() + "ms";
-        watch.reportTo(start.waits(), start.session().database());
-        watch.add(waiting);
+        watchdog.reportTo(start.waits(), start.session().database());
+        watchdog.add(statementWait);
     }
 
     @Override
     public void begin(Connection connection) {}
 
     @Override
-    public void uses(@Nullable String sql) {
+    public void inspectSql(@Nullable String sql) {
         if (sql == null) {
-            seemsToRead = false;
+            likelyReadOnly = false;
             return;
         }
         PostgresTraits traits = driver.rules().traits(sql);
-        seemsToRead &= traits.seemsToRead() && queries.size() < MAX_QUERIES;
-        if (seemsToRead) {
+        likelyReadOnly &= traits.likelyReadOnly() && queries.size() < MAX_QUERIES;
+        if (likelyReadOnly) {
             queries.add(sql);
         }
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(key.transaction(), traits.endsTransaction());
+        if (traits.transactionCommand() != null) {
+            throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
-        mayNotify |= traits.mentionsNotify() || notifiers.areMentionedIn(sql);
+        mayNotify |= traits.mentionsNotify() || notifySources.areMentionedIn(sql);
         if (traits.mentionsLockTimeout()) {
-            mayBound = true;
-            waiting.boundByTheApplication();
+            maySetLockTimeout = true;
+            statementWait.markApplicationTimeout();
         }
     }
 
     @Override
-    public void runs(Statement statement) {
+    public void beforeStatement(Statement statement) {
         executed = true;
-        waiting.begins(statement);
+        statementWait.beforeStatement(statement);
     }
 
     @Override
-    public void rests() {
-        waiting.ends();
+    public void afterStatement() {
+        statementWait.afterStatement();
         wasOpen |= driver.state() == DriverView.State.OPEN || driver.state() == DriverView.State.FAILED;
     }
 
     @Override
-    public void hasWritten() {
+    public void markWritten() {
         written = true;
     }
 
     @Override
-    public void isPassedBy() {
-        passedBy = true;
-        waiting.passedBy();
+    public void onUnwrap() {
+        unwrapped = true;
+        statementWait.onUnwrap();
     }
 
     @Override
-    public Exception explains(SQLException e) {
-        return waiting.explains(e);
+    public Exception translateFailure(SQLException e) {
+        return statementWait.translateFailure(e);
     }
 
     @Override
-    public boolean isGone() {
+    public boolean hasEnded() {
         return wasOpen && driver.state() == DriverView.State.IDLE;
     }
 
@@ -129,9 +129,9 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public Work leftOpen(Connection connection) {
+    public Work uncommittedWork(Connection connection) {
         try {
-            return isGone() || written || mayNotify || driver.hasWritten(connection) ? Work.WRITTEN : Work.READ;
+            return hasEnded() || written || mayNotify || driver.hasWritten(connection) ? Work.WRITTEN : Work.READ;
         } catch (SQLException e) {
             // A failed transaction cannot be queried, so assume that it has written.
             return Work.WRITTEN;
@@ -139,36 +139,36 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public void isOver() {
-        watch.remove(waiting);
+    public void onEnd() {
+        watchdog.remove(statementWait);
     }
 
     @Override
-    public boolean needsPrepare(Connection connection, Duration timeLeft, Voting voting) throws SQLException {
+    public boolean needsPrepare(Connection connection, Duration timeLeft, VoteContext context) throws SQLException {
         if (written) {
             return true;
         }
         if (driver.state() == DriverView.State.IDLE) {
-            if (wasOpen || passedBy) {
-                throw voting.endedUnseen();
+            if (wasOpen || unwrapped) {
+                throw context.onEndedExternally();
             }
             // An idle session proves nothing after a statement: a wrapper may have executed it in another session.
             if (!executed) {
                 return false;
             }
         }
-        if (seemsToRead && !mayNotify && !passedBy && driver.state() == DriverView.State.OPEN) {
+        if (likelyReadOnly && !mayNotify && !unwrapped && driver.state() == DriverView.State.OPEN) {
             boolean committed = GuardedCommit.commit(connection, driver);
             if (!committed) {
-                driver.rules().haveWritten(queries);
+                driver.rules().markAsWrites(queries);
             }
             return !committed;
         }
-        boolean assigned = driver.hasWritten(connection);
-        if (!assigned && mayNotify) {
-            prepare.proveSilent(connection, timeLeft, voting);
+        boolean xidAssigned = driver.hasWritten(connection);
+        if (!xidAssigned && mayNotify) {
+            prepare.verifyNoNotifications(connection, timeLeft, context);
         }
-        return assigned;
+        return xidAssigned;
     }
 
     @Override
@@ -177,18 +177,18 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public void prepare(Connection connection, Gid gid, Voting voting) throws SQLException {
+    public void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException {
         if (driver.state() == DriverView.State.IDLE) {
-            throw voting.endedUnseen();
+            throw context.onEndedExternally();
         }
-        String bound =
-                mayBound || passedBy ? GuardedPrepare.boundUnlessSet(usualBound) : GuardedPrepare.bound(usualBound);
-        prepare.prepare(connection, gid, bound, voting);
+        String lockTimeoutSql =
+                maySetLockTimeout || unwrapped ? GuardedPrepare.setLockTimeoutIfUnset(defaultLockTimeout) : GuardedPrepare.setLockTimeout(defaultLockTimeout);
+        prepare.prepare(connection, gid, lockTimeoutSql, context);
     }
 
     @Override
     public void rollBack(Connection connection) throws SQLException {
-        Connections.cleanUp(connection, () -> {
+        ConnectionCleanup.cleanUp(connection, () -> {
             if (!driver.isSessionOf(connection)) {
                 driver.rollBack();
             }
@@ -197,8 +197,8 @@ final class PostgresBranch implements OpenBranch {
     }
 
     @Override
-    public Exception explainsVote(SQLException e) {
-        return PostgresRefusals.explained(key, e);
+    public Exception translateVoteFailure(SQLException e) {
+        return PostgresRefusals.translate(key, e);
     }
 
     @Override

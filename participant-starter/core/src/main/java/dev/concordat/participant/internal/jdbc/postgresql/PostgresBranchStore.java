@@ -25,9 +25,9 @@ final class PostgresBranchStore implements BranchStore {
     private final PreparedTransactions prepared;
     private final FenceLocation fence;
     private final PrepareRole roles;
-    private final Notifiers notifiers;
+    private final NotifySources notifySources;
     private final LockInspector locks;
-    private final BranchWatch watch;
+    private final LockWaitWatchdog watchdog;
     private final ReplicationBarrier barrier;
 
     PostgresBranchStore(DataSource phaseTwo) {
@@ -35,14 +35,14 @@ final class PostgresBranchStore implements BranchStore {
         this.prepared = new PreparedTransactions(phaseTwo, System::nanoTime);
         this.fence = new FenceLocation(phaseTwo);
         this.roles = new PrepareRole(phaseTwo, System::nanoTime);
-        this.notifiers = new Notifiers(phaseTwo, System::nanoTime);
+        this.notifySources = new NotifySources(phaseTwo, System::nanoTime);
         this.locks = new LockInspector(phaseTwo);
-        this.watch = new BranchWatch(locks, notifiers::refresh);
+        this.watchdog = new LockWaitWatchdog(locks, notifySources::refresh);
         this.barrier = new ReplicationBarrier(phaseTwo, fence);
     }
 
-    BranchWatch watch() {
-        return watch;
+    LockWaitWatchdog watchdog() {
+        return watchdog;
     }
 
     PrepareRole roles() {
@@ -51,16 +51,16 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public boolean mayNotify(String sql) {
-        return notifiers.areMentionedIn(sql);
+        return notifySources.areMentionedIn(sql);
     }
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new PostgresBranch(start, notifiers, watch(), new PostgresPrepare(start, fence, roles(), prepared));
+        return new PostgresBranch(start, notifySources, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));
     }
 
     @Override
-    public Optional<Found> find(Gid.Owner owner, BranchKey key) {
+    public Optional<PreparedTransaction> find(Gid.Owner owner, BranchKey key) {
         return prepared.find(owner, key);
     }
 
@@ -76,31 +76,31 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public List<BlockingBranch> blocking(Gid.Owner owner) {
-        return new BlockingBranches(phaseTwo, owner).look();
+        return new BlockingBranches(phaseTwo, owner).list();
     }
 
     @Override
-    public Performed commit(Gid.Owner owner, String gid, @Nullable String role) {
-        return perform(() -> prepared.commit(gid, role));
+    public WriteResult commit(Gid.Owner owner, String gid, @Nullable String role) {
+        return execute(() -> prepared.commit(gid, role));
     }
 
     @Override
-    public Performed rollBack(Gid.Owner owner, String gid, @Nullable String role) {
-        return perform(() -> {
+    public WriteResult rollBack(Gid.Owner owner, String gid, @Nullable String role) {
+        return execute(() -> {
             prepared.rollBack(gid, role);
             return false;
         });
     }
 
-    private static Performed perform(BooleanSupplier replicated) {
+    private static WriteResult execute(BooleanSupplier replicated) {
         try {
-            return new Performed(PhaseTwoPlan.Effect.DONE, replicated.getAsBoolean());
+            return new WriteResult(PhaseTwoPlan.Effect.DONE, replicated.getAsBoolean());
         } catch (DataAccessException e) {
             return switch (SqlStates.of(e)) {
                 // The transaction is gone or belongs to another role; the next query shows which.
                 case PostgresStates.UNDEFINED_OBJECT, PostgresStates.INSUFFICIENT_PRIVILEGE ->
-                    new Performed(PhaseTwoPlan.Effect.OVERTAKEN, false);
-                case PostgresStates.NOT_IN_PREREQUISITE_STATE -> new Performed(PhaseTwoPlan.Effect.BUSY, false);
+                    new WriteResult(PhaseTwoPlan.Effect.LOST_RACE, false);
+                case PostgresStates.NOT_IN_PREREQUISITE_STATE -> new WriteResult(PhaseTwoPlan.Effect.BUSY, false);
                 default -> throw e;
             };
         }
@@ -119,8 +119,8 @@ final class PostgresBranchStore implements BranchStore {
     @Override
     public List<String> unfinishable(Gid.Owner owner) {
         return prepared.foreign(owner).stream()
-                .map(found -> found.gid() + ": prepared, owner " + found.owner() + ", this service is " + found.self()
-                        + ": GRANT " + found.owner() + " TO " + found.self())
+                .map(transaction -> transaction.gid() + ": prepared, owner " + transaction.owner() + ", this service is " + transaction.serviceRole()
+                        + ": GRANT " + transaction.owner() + " TO " + transaction.serviceRole())
                 .toList();
     }
 
@@ -130,7 +130,7 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
-    public void forget() {
-        roles.forget();
+    public void clearCache() {
+        roles.clearCache();
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
-import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.DatabaseMetaData;
@@ -24,7 +24,7 @@ final class PostgresChecks implements DatabaseChecks {
 
     private static final int NEWEST_VERSION = 18;
 
-    private static final String EXAMINATION = """
+    private static final String STATUS_QUERY = """
             select current_setting('max_prepared_transactions')::int as slots,
                    array(select gid from pg_prepared_xacts) as prepared,
                    to_regclass('concordat_fence') is not null as fence,
@@ -71,8 +71,8 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public void requireOwnSessions() throws SQLException {
-        if (SharedSessions.areGivenBy(dataSource)) {
+    public void requireDedicatedSessions() throws SQLException {
+        if (SharedSessions.detect(dataSource)) {
             throw new UnfitDatabaseException(List.of(new Diagnosis(
                     "a pooler (such as PgBouncer in transaction mode) assigns a different server session to each"
                             + " transaction, but the protection against auto-commit writes is a session setting",
@@ -82,11 +82,11 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public Vitals examine(Gid.Owner owner) {
+    public DatabaseStatus check(Gid.Owner owner) {
         return new JdbcTemplate(dataSource)
                 .query(
-                        EXAMINATION,
-                        (row, number) -> new Vitals(
+                        STATUS_QUERY,
+                        (row, number) -> new DatabaseStatus(
                                 row.getInt("slots"),
                                 List.of((String[]) row.getArray("prepared").getArray()),
                                 findings(row.getInt("slots"), row.getBoolean("fence"), row.getBoolean("writable")),
@@ -95,15 +95,15 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
-    public Vitals withoutPreparing(Vitals vitals) {
-        List<Diagnosis> findings = vitals.findings().stream()
+    public DatabaseStatus withoutPrepareFindings(DatabaseStatus status) {
+        List<Diagnosis> findings = status.findings().stream()
                 .filter(finding -> !finding.equals(NO_SLOTS))
                 .toList();
-        return new Vitals(vitals.slots(), vitals.prepared(), findings, vitals.oldestSeconds());
+        return new DatabaseStatus(status.slots(), status.prepared(), findings, status.oldestSeconds());
     }
 
     @Override
-    public void examineOnce(String source, Gid.Owner owner) {
+    public void checkOnce(String source, Gid.Owner owner) {
         ReplicationCheck.run(source, dataSource);
     }
 

@@ -36,22 +36,22 @@ final class PostgresConversation implements ConversationSql {
     }
 
     @Override
-    public String savepoint(String name, @Nullable String readingSince, boolean onlyReads) {
-        return (readingSince == null ? "" : writable(readingSince)) + "savepoint " + name
-                + (onlyReads ? "; set transaction read only" : "");
+    public String savepoint(String name, @Nullable String readOnlySavepoint, boolean readOnly) {
+        return (readOnlySavepoint == null ? "" : writable(readOnlySavepoint)) + "savepoint " + name
+                + (readOnly ? "; set transaction read only" : "");
     }
 
     @Override
-    public Optional<String> endReadOnly(String readingSince) {
-        return Optional.of(writable(readingSince));
+    public Optional<String> endReadOnly(String readOnlySavepoint) {
+        return Optional.of(writable(readOnlySavepoint));
     }
 
     /**
      * Read-only mode lasts as long as the preceding savepoint, which can be recreated because nothing was written since.
      * Work nested in read-only work may write, and afterwards so may the enclosing work.
      */
-    private static String writable(String readingSince) {
-        return "release savepoint " + readingSince + "; savepoint " + readingSince + "; ";
+    private static String writable(String readOnlySavepoint) {
+        return "release savepoint " + readOnlySavepoint + "; savepoint " + readOnlySavepoint + "; ";
     }
 
     @Override

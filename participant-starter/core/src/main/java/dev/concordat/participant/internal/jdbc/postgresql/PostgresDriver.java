@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -60,8 +60,8 @@ final class PostgresDriver implements DriverView {
     @Override
     public boolean isSessionOf(Connection connection) {
         try {
-            Driver now = driver == null ? null : Driver.find(connection);
-            return driver == null || (now != null && driver.is(now.connection));
+            Driver current = driver == null ? null : Driver.find(connection);
+            return driver == null || (current != null && driver.isSameSession(current.connection));
         } catch (SQLException closed) {
             return true;
         }
@@ -86,7 +86,7 @@ final class PostgresDriver implements DriverView {
     public void rollBack() throws SQLException {
         Connection physical = physical();
         if (physical != null && !physical.getAutoCommit()) {
-            Connections.cleanUp(physical, physical::rollback);
+            ConnectionCleanup.cleanUp(physical, physical::rollback);
         }
     }
 
@@ -118,7 +118,7 @@ final class PostgresDriver implements DriverView {
 
         /** Proxies of one physical connection may differ, but they share its query executor. */
         @SuppressWarnings("ReferenceEquality")
-        boolean is(BaseConnection other) {
+        boolean isSameSession(BaseConnection other) {
             return other == connection
                     || (other.getQueryExecutor() != null && other.getQueryExecutor() == connection.getQueryExecutor());
         }
@@ -127,9 +127,9 @@ final class PostgresDriver implements DriverView {
             // Untyped, because a proxy may wrap the result of unwrap in another plain Statement.
             Class<?> type = BaseStatement.class;
             if (statement.isWrapperFor(type)
-                    && statement.unwrap(type) instanceof BaseStatement own
-                    && own.getConnection() instanceof BaseConnection its) {
-                return is(its);
+                    && statement.unwrap(type) instanceof BaseStatement driverStatement
+                    && driverStatement.getConnection() instanceof BaseConnection driverConnection) {
+                return isSameSession(driverConnection);
             }
             return true;
         }

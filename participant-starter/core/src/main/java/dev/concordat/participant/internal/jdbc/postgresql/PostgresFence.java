@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -23,7 +23,7 @@ final class PostgresFence implements FenceStore {
 
     private static final int PURGE_TIMEOUT_SECONDS = 10;
     private static final Position START = new Position("-infinity", "", "");
-    private static final String AGED =
+    private static final String EXPIRED_CONDITION =
             "participant = ? and coordinator = ? and created_at <= now() - ? * interval '1 millisecond'";
 
     private final JdbcTemplate jdbc;
@@ -70,7 +70,7 @@ final class PostgresFence implements FenceStore {
             connection.commit();
             return rows == 1;
         } catch (SQLException e) {
-            Connections.cleanUp(connection, connection::rollback);
+            ConnectionCleanup.cleanUp(connection, connection::rollback);
             if (PostgresStates.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 return false;
             }
@@ -93,7 +93,7 @@ final class PostgresFence implements FenceStore {
     }
 
     @Override
-    public List<AgedRow> aged(Gid.Owner owner, Duration retention, @Nullable Position after, int limit) {
+    public List<ExpiredRow> findExpired(Gid.Owner owner, Duration retention, @Nullable Position after, int limit) {
         Position position = after == null ? START : after;
         String sql = """
                 select transaction_id, branch, kind, created_at::text as created, now() as now,
@@ -101,7 +101,7 @@ final class PostgresFence implements FenceStore {
                   from %s where %s
                    and created_at >= ?::timestamptz
                    and (created_at, transaction_id, branch) > (?::timestamptz, ?::bpchar, ?::varchar)
-                 order by created_at, transaction_id, branch limit ?""".formatted(fence.get().name(), AGED);
+                 order by created_at, transaction_id, branch limit ?""".formatted(fence.get().name(), EXPIRED_CONDITION);
         return purge.query(
                 sql,
                 (row, number) -> read(row),
@@ -119,7 +119,7 @@ final class PostgresFence implements FenceStore {
     public int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys) {
         String sql = """
                 delete from %s using unnest(?::bpchar[], ?::varchar[]) as purged (id, name)
-                 where transaction_id = purged.id and branch = purged.name and %s""".formatted(fence.get().name(), AGED);
+                 where transaction_id = purged.id and branch = purged.name and %s""".formatted(fence.get().name(), EXPIRED_CONDITION);
         return purge.update(
                 sql,
                 keys.stream().map(key -> key.transaction().value()).toArray(String[]::new),
@@ -129,8 +129,8 @@ final class PostgresFence implements FenceStore {
                 retention.toMillis());
     }
 
-    private static AgedRow read(ResultSet row) throws SQLException {
-        return new AgedRow(
+    private static ExpiredRow read(ResultSet row) throws SQLException {
+        return new ExpiredRow(
                 new Position(row.getString("created"), row.getString("transaction_id"), row.getString("branch")),
                 row.getString("kind"),
                 Duration.ofMillis(row.getLong("age")),

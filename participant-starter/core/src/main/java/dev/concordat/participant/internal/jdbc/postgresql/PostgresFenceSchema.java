@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class PostgresFenceSchema {
     private static final String READ_ONLY = "25006";
 
     /** SQLSTATEs that mean that another session, which does not use the lock, created the table concurrently. */
-    private static final Set<String> OVERTAKEN = Set.of("23505", "42P07", "42710", "55P03", "40P01");
+    private static final Set<String> CONCURRENT_CREATE_STATES = Set.of("23505", "42P07", "42710", "55P03", "40P01");
 
     private final DataSource dataSource;
 
@@ -85,11 +85,11 @@ final class PostgresFenceSchema {
                     return false;
                 }
                 try {
-                    make(connection);
+                    create(connection);
                     return true;
                 } catch (SQLException e) {
-                    refuseForGood(connection, e);
-                    if (attempt == ATTEMPTS || !OVERTAKEN.contains(e.getSQLState())) {
+                    throwIfPermanent(connection, e);
+                    if (attempt == ATTEMPTS || !CONCURRENT_CREATE_STATES.contains(e.getSQLState())) {
                         throw e;
                     }
                 }
@@ -109,7 +109,7 @@ final class PostgresFenceSchema {
                                 + " replicating at the first global transaction, and its slot retains WAL. Create the"
                                 + " table on every subscriber, or publish a list of tables, publication={}, sql={}",
                         row.getString("pubname"),
-                        createTable(FenceLocation.inSchema(row.getString("schemaname"))));
+                        createTableSql(FenceLocation.inSchema(row.getString("schemaname"))));
             });
         } catch (DataAccessException e) {
             LOG.warn("Could not check whether a publication includes the fence table, problem={}", e.toString());
@@ -117,7 +117,7 @@ final class PostgresFenceSchema {
     }
 
     /** The script's CREATE TABLE statement on one line. */
-    private static String createTable(FenceTable table) {
+    private static String createTableSql(FenceTable table) {
         String script = sql();
         int start = script.indexOf("create table");
         return script.substring(start, script.indexOf(';', start) + 1)
@@ -126,11 +126,11 @@ final class PostgresFenceSchema {
     }
 
     private static boolean isPresent(Connection connection) throws SQLException {
-        return "t".equals(text(connection, "select to_regclass('" + FenceTable.NAME + "') is not null"));
+        return "t".equals(queryString(connection, "select to_regclass('" + FenceTable.NAME + "') is not null"));
     }
 
     /** Creates the table atomically, one instance at a time. */
-    private static void make(Connection connection) throws SQLException {
+    private static void create(Connection connection) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
@@ -140,18 +140,18 @@ final class PostgresFenceSchema {
             }
             connection.commit();
         } catch (SQLException e) {
-            Connections.cleanUp(connection, connection::rollback);
+            ConnectionCleanup.cleanUp(connection, connection::rollback);
             throw e;
         } finally {
             connection.setAutoCommit(autoCommit);
         }
     }
 
-    private static void refuseForGood(Connection connection, SQLException e) throws SQLException {
+    private static void throwIfPermanent(Connection connection, SQLException e) throws SQLException {
         String state = String.valueOf(e.getSQLState());
         if (state.equals(INSUFFICIENT_PRIVILEGE) || state.equals(NO_SCHEMA) || state.equals(READ_ONLY)) {
-            String role = text(connection, "select current_user");
-            String schema = text(connection, "select current_schema()");
+            String role = queryString(connection, "select current_user");
+            String schema = queryString(connection, "select current_schema()");
             String path = schema.isEmpty() ? "" : "set search_path = " + PrepareRole.quoted(schema) + ";\n";
             String remedy = path + sql().strip() + "\ngrant select, insert, delete on " + FenceTable.NAME + " to "
                     + PrepareRole.quoted(role) + ";\n";
@@ -159,7 +159,7 @@ final class PostgresFenceSchema {
         }
     }
 
-    private static String text(Connection connection, String query) throws SQLException {
+    private static String queryString(Connection connection, String query) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(query)) {
             return row.next() && row.getString(1) != null ? row.getString(1) : "";

@@ -33,16 +33,16 @@ final class PostgresMetadata {
     private static final String STARTED =
             "(extract(epoch from pg_catalog.pg_postmaster_start_time()) * 1000000)::bigint";
     private static final String STARTED_AT = "'started ' || " + STARTED;
-    private static final String ALLOWED =
+    private static final String PRIVILEGE_QUERY =
             "select pg_catalog.has_function_privilege('pg_catalog.pg_control_system()', 'execute')";
-    private static final String REST = " as server, d.oid::bigint as oid, d.datname::text as name,"
+    private static final String QUERY_TAIL = " as server, d.oid::bigint as oid, d.datname::text as name,"
             + " session_user::text as session_user_name, current_user::text as role_name,"
             + " (select r.rolsuper from pg_catalog.pg_roles r where r.rolname = current_user) as superuser,"
             + " pg_catalog.current_setting('lock_timeout') as lock_timeout, pg_catalog.pg_is_in_recovery() as standby,"
             + " pg_catalog.pg_backend_pid() as backend, " + STARTED + " as started"
             + " from pg_catalog.pg_database d where d.datname = pg_catalog.current_database()";
 
-    private final Map<Connection, ConnectionMetadata> known = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<Connection, ConnectionMetadata> cache = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
      * Returns the connection's metadata. It is queried again only if the connection cannot be unwrapped to the
@@ -51,35 +51,35 @@ final class PostgresMetadata {
      *
      * @throws SQLException if the server does not respond or is not PostgreSQL
      */
-    ConnectionMetadata of(Connection connection, boolean current) throws SQLException {
+    ConnectionMetadata of(Connection connection, boolean refresh) throws SQLException {
         Connection physical = PRESENT ? Driver.find(connection) : null;
         if (physical == null) {
-            return askInside(connection);
+            return loadInTransaction(connection);
         }
-        ConnectionMetadata introduction = known.get(physical);
-        if (introduction == null || (introduction.standby() && (current || !Driver.reportsStandby(physical)))) {
-            introduction = ask(physical);
-            known.put(physical, introduction);
+        ConnectionMetadata metadata = cache.get(physical);
+        if (metadata == null || (metadata.standby() && (refresh || !Driver.reportsStandby(physical)))) {
+            metadata = load(physical);
+            cache.put(physical, metadata);
         }
-        return introduction;
+        return metadata;
     }
 
-    private static ConnectionMetadata ask(Connection physical) throws SQLException {
+    private static ConnectionMetadata load(Connection physical) throws SQLException {
         if (!Driver.isIdle(physical)) {
-            return askInside(physical);
+            return loadInTransaction(physical);
         }
         boolean autoCommit = physical.getAutoCommit();
         // Sends nothing while no transaction is open.
         physical.setAutoCommit(true);
         try {
-            return askIdle(physical);
+            return loadWhileIdle(physical);
         } finally {
             physical.setAutoCommit(autoCommit);
         }
     }
 
     /** Without an open transaction a failed query does no harm, so the privilege is not checked first. */
-    private static ConnectionMetadata askIdle(Connection connection) throws SQLException {
+    private static ConnectionMetadata loadWhileIdle(Connection connection) throws SQLException {
         try {
             return query(connection, SYSTEM_IDENTIFIER);
         } catch (SQLException e) {
@@ -91,10 +91,10 @@ final class PostgresMetadata {
     }
 
     /** Checks the privilege first, because a failed query would abort the open transaction. */
-    private static ConnectionMetadata askInside(Connection connection) throws SQLException {
+    private static ConnectionMetadata loadInTransaction(Connection connection) throws SQLException {
         boolean allowed;
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(ALLOWED)) {
+                ResultSet row = statement.executeQuery(PRIVILEGE_QUERY)) {
             allowed = row.next() && row.getBoolean(1);
         }
         return query(connection, allowed ? SYSTEM_IDENTIFIER : STARTED_AT);
@@ -102,7 +102,7 @@ final class PostgresMetadata {
 
     private static ConnectionMetadata query(Connection connection, String server) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select " + server + REST)) {
+                ResultSet row = statement.executeQuery("select " + server + QUERY_TAIL)) {
             if (!row.next()) {
                 throw new SQLException("the server did not return the identity of the database");
             }
@@ -116,7 +116,7 @@ final class PostgresMetadata {
                     row.getString("lock_timeout"),
                     row.getBoolean("standby"),
                     backend,
-                    PRESENT && Driver.wasToldOfAnother(connection, backend));
+                    PRESENT && Driver.hasDifferentBackendPid(connection, backend));
         }
     }
 
@@ -130,7 +130,7 @@ final class PostgresMetadata {
             return connection.isWrapperFor(BaseConnection.class) ? connection.unwrap(BaseConnection.class) : null;
         }
 
-        static boolean wasToldOfAnother(Connection connection, int backend) throws SQLException {
+        static boolean hasDifferentBackendPid(Connection connection, int backend) throws SQLException {
             return find(connection) instanceof BaseConnection physical && physical.getBackendPID() != backend;
         }
 

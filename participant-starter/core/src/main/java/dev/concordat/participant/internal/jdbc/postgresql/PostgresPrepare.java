@@ -27,11 +27,11 @@ final class PostgresPrepare {
         this.prepared = prepared;
     }
 
-    /** {@code bound} is the statement that limits the lock wait of PREPARE. */
-    void prepare(Connection connection, Gid gid, String bound, OpenBranch.Voting voting) throws SQLException {
+    /** {@code lockTimeoutSql} is the statement that limits the lock wait of PREPARE. */
+    void prepare(Connection connection, Gid gid, String lockTimeoutSql, OpenBranch.VoteContext context) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            voting.prepare(gid, () -> execute(statement, GuardedPrepare.sql(gid, bound, fence.get(), role())));
-            if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !voting.isPrepared(gid)) {
+            context.prepare(gid, () -> execute(statement, GuardedPrepare.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
+            if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
             }
         }
@@ -42,13 +42,13 @@ final class PostgresPrepare {
      * would deliver it before the decision. PREPARE rejects a transaction that has notified. One that has only read is
      * rolled back after this trial, which has no effect.
      */
-    void proveSilent(Connection connection, Duration timeLeft, OpenBranch.Voting voting) throws SQLException {
+    void verifyNoNotifications(Connection connection, Duration timeLeft, OpenBranch.VoteContext context) throws SQLException {
         Gid gid = new Gid(start.owner(), start.key(), timeLeft);
         try (Statement statement = connection.createStatement()) {
-            voting.prepare(gid, () -> execute(statement, role() + "prepare transaction '" + gid.format() + "'"));
+            context.prepare(gid, () -> execute(statement, roleResetSql() + "prepare transaction '" + gid.format() + "'"));
         }
         prepared.rollBack(gid.format(), null);
-        voting.trialEnded(gid);
+        context.onTrialRolledBack(gid);
     }
 
     private static void execute(Statement statement, String sql) throws SQLException {
@@ -60,7 +60,7 @@ final class PostgresPrepare {
     }
 
     /** Returns the SQL that switches back to the role of phase two. */
-    private String role() throws SQLException {
-        return roles.roleFor(driver.login()).sql(driver.setting("session_authorization"));
+    private String roleResetSql() throws SQLException {
+        return roles.resetFor(driver.login()).sql(driver.setting("session_authorization"));
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -14,7 +14,7 @@ final class PostgresReadOnlySession implements ReadOnlySession {
 
     private final Connection connection;
     private final PostgresDriver driver;
-    private boolean ours;
+    private boolean enabled;
 
     PostgresReadOnlySession(Connection connection, PostgresDriver driver) {
         this.connection = connection;
@@ -22,50 +22,50 @@ final class PostgresReadOnlySession implements ReadOnlySession {
     }
 
     @Override
-    public boolean isOn() {
-        return ours;
+    public boolean isEnabled() {
+        return enabled;
     }
 
     @Override
-    public void on() throws SQLException {
-        boolean known = driver.setting(SETTING) != null;
-        boolean set = "on".equals(driver.setting(SETTING));
-        if (set || (ours && !known)) {
+    public void enable() throws SQLException {
+        boolean reported = driver.setting(SETTING) != null;
+        boolean alreadyOn = "on".equals(driver.setting(SETTING));
+        if (alreadyOn || (enabled && !reported)) {
             return;
         }
         execute("set " + SETTING + " = on");
-        ours = true;
+        enabled = true;
     }
 
     @Override
-    public void onForThisTransaction() throws SQLException {
+    public void enableForTransaction() throws SQLException {
         execute("set transaction read only");
     }
 
     @Override
-    public boolean wasSwitchedOff() {
-        return ours && "off".equals(driver.setting(SETTING));
+    public boolean wasDisabledExternally() {
+        return enabled && "off".equals(driver.setting(SETTING));
     }
 
     @Override
-    public void off() throws SQLException {
-        if (ours) {
-            ours = false;
+    public void disable() throws SQLException {
+        if (enabled) {
+            enabled = false;
             execute("set " + SETTING + " = off");
         }
     }
 
     @Override
-    public void offInFormerSession() throws SQLException {
-        Connection former = ours ? driver.physical() : null;
-        ours = false;
-        if (former != null && driver.state() == DriverView.State.IDLE) {
-            boolean autoCommit = former.getAutoCommit();
-            former.setAutoCommit(true);
-            try (Statement statement = former.createStatement()) {
-                Connections.cleanUp(former, () -> statement.execute("set " + SETTING + " = off"));
+    public void disableInPreviousSession() throws SQLException {
+        Connection previous = enabled ? driver.physical() : null;
+        enabled = false;
+        if (previous != null && driver.state() == DriverView.State.IDLE) {
+            boolean autoCommit = previous.getAutoCommit();
+            previous.setAutoCommit(true);
+            try (Statement statement = previous.createStatement()) {
+                ConnectionCleanup.cleanUp(previous, () -> statement.execute("set " + SETTING + " = off"));
             } finally {
-                former.setAutoCommit(autoCommit);
+                previous.setAutoCommit(autoCommit);
             }
         }
     }

@@ -13,7 +13,7 @@ final class PostgresRefusals {
 
     private PostgresRefusals() {}
 
-    static BranchRefusedException notifiesOutside(TransactionId transaction) {
+    static BranchRefusedException autoCommitNotify(TransactionId transaction) {
         return new BranchRefusedException(
                 transaction,
                 "the statement mentions NOTIFY, or a function or view that notifies. Outside a local"
@@ -32,7 +32,7 @@ final class PostgresRefusals {
     }
 
     /** Translates a PREPARE failure into the user's terms if it is recognized, and otherwise returns it unchanged. */
-    static Exception explained(BranchKey key, SQLException e) {
+    static Exception translate(BranchKey key, SQLException e) {
         String message = String.valueOf(e.getMessage());
         if (e instanceof PrepareRole.UnfinishableException) {
             return new BranchRefusedException(
@@ -41,13 +41,13 @@ final class PostgresRefusals {
         boolean aboutFence = message.contains(FenceTable.NAME);
         String reason =
                 switch (String.valueOf(e.getSQLState())) {
-                    case PostgresStates.FEATURE_NOT_SUPPORTED -> unpreparable(message);
+                    case PostgresStates.FEATURE_NOT_SUPPORTED -> unsupportedFeatureReason(message);
                     case PostgresStates.NOT_IN_PREREQUISITE_STATE ->
                         message.contains("max_prepared_transactions")
                                 ? "it has written outside a @TccBranch method, but max_prepared_transactions is 0, so the write could not be undone and is"
                                         + " rolled back. Move it into a @TccBranch method, or raise max_prepared_transactions and restart PostgreSQL"
                                 : null;
-                    case PostgresStates.OBJECT_IN_USE -> heldTwice(message);
+                    case PostgresStates.OBJECT_IN_USE -> advisoryLockReason(message);
                     case PostgresStates.DUPLICATE_OBJECT ->
                         "another execution of this call has prepared the same branch on this database server";
                     case PostgresStates.UNIQUE_VIOLATION -> aboutFence ? "" : null;
@@ -73,12 +73,12 @@ final class PostgresRefusals {
             return e;
         }
         return reason.isEmpty()
-                ? Refusals.tooLate(key, e)
+                ? Refusals.branchAlreadyEnded(key, e)
                 : new BranchRefusedException(
                         key.transaction(), "branch " + key.branch() + " cannot be prepared: " + reason, e);
     }
 
-    private static String unpreparable(String message) {
+    private static String unsupportedFeatureReason(String message) {
         if (message.contains("NOTIFY")) {
             return "it has used NOTIFY, LISTEN or UNLISTEN, which PostgreSQL cannot keep for a later decision; notify"
                     + " after the outcome, from a @TransactionalEventListener";
@@ -99,10 +99,10 @@ final class PostgresRefusals {
                     + " transaction; use the table in a separate read-only transaction, or add the remote database as a"
                     + " DataSource bean";
         }
-        return heldTwice(message);
+        return advisoryLockReason(message);
     }
 
-    private static String heldTwice(String message) {
+    private static String advisoryLockReason(String message) {
         if (message.contains("session-level and transaction-level locks")) {
             return "it holds one advisory lock both for the session and for the"
                     + " transaction; acquire it with pg_advisory_xact_lock only";

@@ -14,39 +14,39 @@ import java.util.function.Supplier;
 /** Caches the {@link PostgresTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class PostgresRules implements SqlRules {
 
-    private static final int MAX_REMEMBERED = 2_000;
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final int MAX_CACHED = 2_000;
+    private static final Duration CACHE_TTL = Duration.ofHours(1);
 
-    private final ExpiringCache<String, PostgresTraits> remembered =
-            new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
+    private final ExpiringCache<String, PostgresTraits> cache =
+            new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
 
     @Override
     public PostgresTraits traits(String sql) {
-        Optional<PostgresTraits> known = remembered.get(sql);
-        if (known.isPresent()) {
-            return known.get();
+        Optional<PostgresTraits> cached = cache.get(sql);
+        if (cached.isPresent()) {
+            return cached.get();
         }
-        PostgresTraits found = PostgresTraits.read(sql);
-        remembered.put(sql, found);
-        return found;
+        PostgresTraits traits = PostgresTraits.parse(sql);
+        cache.put(sql, traits);
+        return traits;
     }
 
     /** Marks all these texts as writing, because one of them wrote although it seemed to only read. */
-    void haveWritten(Collection<String> texts) {
-        texts.forEach(sql -> remembered.put(sql, traits(sql).writing()));
+    void markAsWrites(Collection<String> texts) {
+        texts.forEach(sql -> cache.put(sql, traits(sql).asWrite()));
     }
 
     @Override
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
         if (PostgresTraits.mayEndReadOnly(sql) || LargeObjects.areWrittenBy(sql)) {
-            throw Refusals.writesOutside(transaction, null);
+            throw Refusals.autoCommitWrite(transaction, null);
         }
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(transaction, traits.endsTransaction());
+        if (traits.transactionCommand() != null) {
+            throw Refusals.transactionCommand(transaction, traits.transactionCommand());
         }
         if (traits.mentionsNotify() || databases.get().stream().anyMatch(database -> database.mayNotify(sql))) {
-            throw PostgresRefusals.notifiesOutside(transaction);
+            throw PostgresRefusals.autoCommitNotify(transaction);
         }
     }
 

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * The few properties of an SQL text that the server would reveal only when it is too late. Whether a statement writes
  * is not decided here, but by the server.
  *
- * @param endsTransaction the command in the text that begins or ends a transaction; null if there is none
+ * @param transactionCommand the command in the text that begins or ends a transaction; null if there is none
  * @param mentionsNotify whether NOTIFY or LISTEN occurs at all, even as a column name
  * @param mentionsLockTimeout whether the text may set the application's own lock timeout
- * @param goesBack whether it may roll back to a savepoint
- * @param setsSession whether it may set session state that outlives the transaction
- * @param seemsToRead whether it most likely writes nothing and locks no row; a function that it calls still may
+ * @param rollsBackToSavepoint whether it may roll back to a savepoint
+ * @param setsSessionState whether it may set session state that outlives the transaction
+ * @param likelyReadOnly whether it most likely writes nothing and locks no row; a function that it calls still may
  */
 record PostgresTraits(
-        @Nullable String endsTransaction,
+        @Nullable String transactionCommand,
         boolean mentionsNotify,
         boolean mentionsLockTimeout,
-        boolean goesBack,
-        boolean setsSession,
-        boolean seemsToRead)
+        boolean rollsBackToSavepoint,
+        boolean setsSessionState,
+        boolean likelyReadOnly)
         implements SqlTraits {
 
     private static final PostgresTraits PLAIN = new PostgresTraits(null, false, false, false, false, false);
@@ -34,7 +34,7 @@ record PostgresTraits(
     private static final Pattern WRITES =
             Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b", Pattern.CASE_INSENSITIVE);
 
-    private static final Pattern SUSPICIOUS = Pattern.compile(
+    private static final Pattern CONTROL_KEYWORDS = Pattern.compile(
             "\\b(?:commit|rollback|abort|end|begin|start|prepare|set|reset|discard)\\b|notify|listen|lock_timeout",
             Pattern.CASE_INSENSITIVE);
     private static final Pattern NOTIFY = Pattern.compile("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b");
@@ -44,7 +44,7 @@ record PostgresTraits(
                     + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-    private static final Pattern GOES_BACK = Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
+    private static final Pattern ROLLBACK_TO_SAVEPOINT = Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
     private static final Pattern SETS_SESSION =
             Pattern.compile("(^|;)\\s*(set\\s+(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)");
 
@@ -58,28 +58,28 @@ record PostgresTraits(
 
     /** Whether the SQL may make a read-only transaction writable, or end it and write in the next one. */
     static boolean mayLeaveReadOnlyTransaction(String sql) {
-        return SUSPICIOUS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
+        return CONTROL_KEYWORDS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
     }
 
-    static PostgresTraits read(String sql) {
-        boolean seemsToRead =
+    static PostgresTraits parse(String sql) {
+        boolean likelyReadOnly =
                 QUERY.matcher(sql).lookingAt() && !WRITES.matcher(sql).find();
-        if (!SUSPICIOUS.matcher(sql).find()) {
-            return seemsToRead ? PLAIN_QUERY : PLAIN;
+        if (!CONTROL_KEYWORDS.matcher(sql).find()) {
+            return likelyReadOnly ? PLAIN_QUERY : PLAIN;
         }
         String lower = sql.toLowerCase(Locale.ROOT);
         return new PostgresTraits(
                 command(sql),
                 NOTIFY.matcher(lower).find(),
                 lower.contains("lock_timeout"),
-                GOES_BACK.matcher(lower).find(),
+                ROLLBACK_TO_SAVEPOINT.matcher(lower).find(),
                 SETS_SESSION.matcher(lower).find(),
-                seemsToRead);
+                likelyReadOnly);
     }
 
     /** Returns a copy for a text that has turned out to write. */
-    PostgresTraits writing() {
-        return new PostgresTraits(endsTransaction, mentionsNotify, mentionsLockTimeout, goesBack, setsSession, false);
+    PostgresTraits asWrite() {
+        return new PostgresTraits(transactionCommand, mentionsNotify, mentionsLockTimeout, rollsBackToSavepoint, setsSessionState, false);
     }
 
     private static @Nullable String command(String sql) {

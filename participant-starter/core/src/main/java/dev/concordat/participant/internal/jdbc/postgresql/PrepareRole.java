@@ -21,26 +21,26 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 final class PrepareRole {
 
-    private static final String STANDING = "select session_user, current_user,"
+    private static final String ROLES_QUERY = "select session_user, current_user,"
             + " (select rolsuper from pg_catalog.pg_roles where rolname = current_user)";
-    private static final String MEMBER = "select coalesce((select pg_catalog.pg_has_role(current_user, oid, 'MEMBER')"
+    private static final String MEMBERSHIP_QUERY = "select coalesce((select pg_catalog.pg_has_role(current_user, oid, 'MEMBER')"
             + " from pg_catalog.pg_roles where rolname = ?), false)";
 
     private static final int MAX_LOGINS = 1_000;
-    private static final Duration KEPT = Duration.ofMinutes(10);
+    private static final Duration CACHE_TTL = Duration.ofMinutes(10);
 
     private final JdbcTemplate jdbc;
-    private final LongSupplier nanos;
-    private final AtomicReference<@Nullable Known> known = new AtomicReference<>();
+    private final LongSupplier nanoClock;
+    private final AtomicReference<@Nullable RoleCache> cache = new AtomicReference<>();
 
     /** The roles of the phase-two connections after their initialisation. */
-    private record Standing(String login, String session, String current, boolean superuser) {}
+    private record SessionRoles(String login, String session, String current, boolean superuser) {}
 
     /**
      * The roles of phase two, and the statements derived from them per application login. Both are invalidated
      * together.
      */
-    private record Known(Standing standing, ExpiringCache<String, PutBack> roles) {}
+    private record RoleCache(SessionRoles sessionRoles, ExpiringCache<String, RoleReset> resets) {}
 
     /**
      * The statements that switch a session back to the role of phase two.
@@ -49,7 +49,7 @@ final class PrepareRole {
      * @param session the statement that sets that authorization
      * @param role the statement that sets the role
      */
-    record PutBack(@Nullable String authorization, String session, String role) {
+    record RoleReset(@Nullable String authorization, String session, String role) {
 
         /** Omits the authorization statement if the server already reports that value. It never reports the role. */
         String sql(@Nullable String reported) {
@@ -57,10 +57,10 @@ final class PrepareRole {
         }
     }
 
-    /** {@code nanos} is a monotonic clock, used to recheck grants periodically. */
-    PrepareRole(DataSource phaseTwo, LongSupplier nanos) {
+    /** {@code nanoClock} is a monotonic clock, used to recheck grants periodically. */
+    PrepareRole(DataSource phaseTwo, LongSupplier nanoClock) {
         this.jdbc = new JdbcTemplate(phaseTwo);
-        this.nanos = nanos;
+        this.nanoClock = nanoClock;
     }
 
     /**
@@ -68,36 +68,36 @@ final class PrepareRole {
      *
      * @throws UnfinishableException if phase two could not finish the resulting prepared transaction
      */
-    PutBack roleFor(@Nullable String login) throws SQLException {
-        Known now = known();
-        Optional<PutBack> remembered = now.roles().get(String.valueOf(login));
-        if (remembered.isPresent()) {
-            return remembered.get();
+    RoleReset resetFor(@Nullable String login) throws SQLException {
+        RoleCache cached = cache();
+        Optional<RoleReset> cachedReset = cached.resets().get(String.valueOf(login));
+        if (cachedReset.isPresent()) {
+            return cachedReset.get();
         }
-        Standing phaseTwo = now.standing();
+        SessionRoles phaseTwo = cached.sessionRoles();
         requireFinishable(login, phaseTwo);
         boolean isLogin = phaseTwo.session().equals(phaseTwo.login());
         String session = isLogin ? "default" : quoted(phaseTwo.session());
         String role = phaseTwo.current().equals(phaseTwo.session()) ? "none" : quoted(phaseTwo.current());
-        PutBack putBack = new PutBack(
+        RoleReset reset = new RoleReset(
                 isLogin ? login : phaseTwo.session(),
                 "set local session authorization " + session + "; ",
                 "set local role " + role + "; ");
-        now.roles().put(String.valueOf(login), putBack);
-        return putBack;
+        cached.resets().put(String.valueOf(login), reset);
+        return reset;
     }
 
     /** Clears the cache, because roles may have been granted or changed. */
-    void forget() {
-        known.set(null);
+    void clearCache() {
+        cache.set(null);
     }
 
-    private void requireFinishable(@Nullable String login, Standing phaseTwo) throws SQLException {
-        boolean named = !phaseTwo.current().equals(phaseTwo.login());
-        if (login == null || named || login.equals(phaseTwo.current()) || phaseTwo.superuser()) {
+    private void requireFinishable(@Nullable String login, SessionRoles phaseTwo) throws SQLException {
+        boolean explicitRole = !phaseTwo.current().equals(phaseTwo.login());
+        if (login == null || explicitRole || login.equals(phaseTwo.current()) || phaseTwo.superuser()) {
             return;
         }
-        if (!Boolean.TRUE.equals(jdbc.queryForObject(MEMBER, Boolean.class, login))) {
+        if (!Boolean.TRUE.equals(jdbc.queryForObject(MEMBERSHIP_QUERY, Boolean.class, login))) {
             throw new UnfinishableException(
                     "the prepared transaction would be owned by " + login + ", but this service finishes branches as "
                             + phaseTwo.current() + ": GRANT " + login + " TO "
@@ -106,25 +106,25 @@ final class PrepareRole {
         }
     }
 
-    private Known known() {
-        Known now = known.get();
-        if (now == null) {
-            Standing standing = jdbc.execute((ConnectionCallback<Standing>) PrepareRole::read);
-            if (standing == null) {
+    private RoleCache cache() {
+        RoleCache cached = cache.get();
+        if (cached == null) {
+            SessionRoles sessionRoles = jdbc.execute((ConnectionCallback<SessionRoles>) PrepareRole::read);
+            if (sessionRoles == null) {
                 throw new IllegalStateException("the database did not return the role of this service");
             }
-            now = new Known(standing, new ExpiringCache<>(MAX_LOGINS, KEPT, nanos));
-            known.set(now);
+            cached = new RoleCache(sessionRoles, new ExpiringCache<>(MAX_LOGINS, CACHE_TTL, nanoClock));
+            cache.set(cached);
         }
-        return now;
+        return cached;
     }
 
-    private static Standing read(Connection connection) throws SQLException {
+    private static SessionRoles read(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(STANDING)) {
+                ResultSet row = statement.executeQuery(ROLES_QUERY)) {
             row.next();
             String login = connection.getMetaData().getUserName();
-            return new Standing(login, row.getString(1), row.getString(2), row.getBoolean(3));
+            return new SessionRoles(login, row.getString(1), row.getString(2), row.getBoolean(3));
         }
     }
 

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExpiringCache;
-import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Found;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore.PreparedTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -29,9 +29,9 @@ final class PreparedTransactions {
 
     private static final Logger LOG = LoggerFactory.getLogger(PreparedTransactions.class);
     private static final int MAX_WARNED = 1_000;
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
-    private static final String COLUMNS = "select p.gid, coalesce(p.owner::text, 'that was dropped') as owner,"
+    private static final String QUERY = "select p.gid, coalesce(p.owner::text, 'that was dropped') as owner,"
             + " current_user::text as self, coalesce(p.owner = current_user or me.rolsuper, false) as ours,"
             + " coalesce((select pg_catalog.pg_has_role(current_user, r.oid, 'MEMBER')"
             + " from pg_catalog.pg_roles r where r.rolname = p.owner), false) as ours_as_member,"
@@ -43,14 +43,14 @@ final class PreparedTransactions {
     private final JdbcTemplate jdbc;
     private final ExpiringCache<String, Boolean> warned;
 
-    /** {@code nanos} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
-    PreparedTransactions(DataSource phaseTwo, LongSupplier nanos) {
-        this.warned = new ExpiringCache<>(MAX_WARNED, KEPT, nanos);
+    /** {@code nanoClock} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
+    PreparedTransactions(DataSource phaseTwo, LongSupplier nanoClock) {
+        this.warned = new ExpiringCache<>(MAX_WARNED, WARNING_INTERVAL, nanoClock);
         this.jdbc = new JdbcTemplate(phaseTwo);
     }
 
-    private static Found found(ResultSet row) throws SQLException {
-        return new Found(
+    private static PreparedTransaction mapRow(ResultSet row) throws SQLException {
+        return new PreparedTransaction(
                 row.getString("gid"),
                 row.getString("owner"),
                 row.getString("self"),
@@ -58,49 +58,49 @@ final class PreparedTransactions {
                 row.getBoolean("ours_as_member"));
     }
 
-    Optional<Found> find(Gid.Owner owner, BranchKey key) {
-        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.prefix(owner, key)).stream()
+    Optional<PreparedTransaction> find(Gid.Owner owner, BranchKey key) {
+        return jdbc.query(QUERY, (row, number) -> mapRow(row), Gid.prefix(owner, key)).stream()
                 .findFirst();
     }
 
     boolean isPrepared(String gid) {
-        return jdbc.query(COLUMNS, (row, number) -> found(row), gid).stream()
-                .anyMatch(found -> found.gid().equals(gid));
+        return jdbc.query(QUERY, (row, number) -> mapRow(row), gid).stream()
+                .anyMatch(transaction -> transaction.gid().equals(gid));
     }
 
     List<PreparedBranch> all(Gid.Owner owner) {
-        return jdbc.query(COLUMNS, (row, number) -> read(owner, row), Gid.PREFIX).stream()
+        return jdbc.query(QUERY, (row, number) -> read(owner, row), Gid.PREFIX).stream()
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     /** Returns this participant's prepared transactions that this service may not finish, oldest first. */
-    List<Found> foreign(Gid.Owner owner) {
-        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.PREFIX).stream()
-                .filter(found ->
-                        found.isForeign() && Gid.parse(owner, found.gid()).isPresent())
+    List<PreparedTransaction> foreign(Gid.Owner owner) {
+        return jdbc.query(QUERY, (row, number) -> mapRow(row), Gid.PREFIX).stream()
+                .filter(transaction ->
+                        transaction.isForeign() && Gid.parse(owner, transaction.gid()).isPresent())
                 .toList();
     }
 
     private Optional<PreparedBranch> read(Gid.Owner owner, ResultSet row) throws SQLException {
-        Found found = found(row);
+        PreparedTransaction transaction = mapRow(row);
         Duration age = Duration.ofMillis(atLeastZero(row.getLong("age")));
-        Optional<Gid> ours = Gid.parse(owner, found.gid());
-        if (ours.isPresent() && found.isForeign()) {
-            warnOnce(found);
+        Optional<Gid> ownGid = Gid.parse(owner, transaction.gid());
+        if (ownGid.isPresent() && transaction.isForeign()) {
+            warnOnce(transaction);
         }
-        return ours.map(gid -> new PreparedBranch(gid.key(), age, gid.timeout()));
+        return ownGid.map(gid -> new PreparedBranch(gid.key(), age, gid.timeout()));
     }
 
-    private void warnOnce(Found found) {
-        if (warned.putIfNew(found.gid(), true)) {
+    private void warnOnce(PreparedTransaction transaction) {
+        if (warned.putIfAbsent(transaction.gid(), true)) {
             LOG.warn(
                     "This service's role is not allowed to finish a prepared"
                             + " branch, gid={}, owner={}, self={}, remedy={}",
-                    found.gid(),
-                    found.owner(),
-                    found.self(),
-                    "GRANT " + found.owner() + " TO " + found.self());
+                    transaction.gid(),
+                    transaction.owner(),
+                    transaction.serviceRole(),
+                    "GRANT " + transaction.owner() + " TO " + transaction.serviceRole());
         }
     }
 
@@ -138,7 +138,7 @@ final class PreparedTransactions {
         try {
             return execute(statement, sql);
         } finally {
-            Connections.cleanUp(
+            ConnectionCleanup.cleanUp(
                     statement.getConnection(),
                     () -> statement.execute(
                             "select set_config('role', current_setting('concordat.former_role'), false)"));

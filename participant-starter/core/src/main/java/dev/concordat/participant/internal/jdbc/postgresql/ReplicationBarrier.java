@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.Connections;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -58,7 +58,7 @@ final class ReplicationBarrier {
             return !mayHaveBeenCanceled(statement);
         } finally {
             if (!connection.isClosed()) {
-                Connections.cleanUp(connection, connection::rollback);
+                ConnectionCleanup.cleanUp(connection, connection::rollback);
                 connection.setAutoCommit(true);
             }
         }

@@ -33,19 +33,19 @@ final class ReplicationCheck {
     /** Logs a warning if the replication settings of the database behind {@code dataSource} are unsafe. */
     static void run(String source, DataSource dataSource) {
         try {
-            examine(dataSource)
-                    .ifPresent(found -> LOG.warn(
+            check(dataSource)
+                    .ifPresent(diagnosis -> LOG.warn(
                             "A failover of this database can leave a global transaction half committed, dataSource={},"
                                     + " problem={}, remedy={}",
                             source,
-                            found.problem(),
-                            found.remedy()));
+                            diagnosis.problem(),
+                            diagnosis.remedy()));
         } catch (DataAccessException e) {
             LOG.warn("Could not check the replication settings, dataSource={}, problem={}", source, e.toString());
         }
     }
 
-    private static Optional<Diagnosis> examine(DataSource dataSource) {
+    private static Optional<Diagnosis> check(DataSource dataSource) {
         return new JdbcTemplate(dataSource)
                         .query(
                                 SETTINGS,

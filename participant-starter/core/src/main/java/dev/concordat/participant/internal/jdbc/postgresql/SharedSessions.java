@@ -13,7 +13,7 @@ import org.postgresql.PGConnection;
  */
 final class SharedSessions {
 
-    private static final String PROCESS = "select pg_catalog.pg_backend_pid()";
+    private static final String PID_QUERY = "select pg_catalog.pg_backend_pid()";
 
     private SharedSessions() {}
 
@@ -24,20 +24,20 @@ final class SharedSessions {
      * @param connections provides at least two connections in auto-commit mode
      * @throws SQLException if two connections are not available, or the server does not respond
      */
-    static boolean areGivenBy(DataSource connections) throws SQLException {
+    static boolean detect(DataSource connections) throws SQLException {
         try (Connection one = connections.getConnection();
                 Connection two = connections.getConnection()) {
             if (one.unwrap(PGConnection.class).equals(two.unwrap(PGConnection.class))) {
                 return false;
             }
-            int first = process(one);
-            return process(two) == first || process(one) != first;
+            int first = backendPid(one);
+            return backendPid(two) == first || backendPid(one) != first;
         }
     }
 
-    private static int process(Connection connection) throws SQLException {
+    private static int backendPid(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(PROCESS)) {
+                ResultSet row = statement.executeQuery(PID_QUERY)) {
             if (!row.next()) {
                 throw new SQLException("the server did not return its process id");
             }

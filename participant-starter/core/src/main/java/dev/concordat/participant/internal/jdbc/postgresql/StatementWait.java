@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the running statement of an active branch. The branch's thread records the start and end of each statement
- * with a few memory writes. {@link BranchWatch} reads them from its own thread and cancels a statement whose lock wait
+ * with a few memory writes. {@link LockWaitWatchdog} reads them from its own thread and cancels a statement whose lock wait
  * is futile or too long. Thread-safe.
  */
 final class StatementWait {
@@ -21,27 +21,27 @@ final class StatementWait {
 
     private final BranchKey key;
     private final int backend;
-    private final Duration bound;
-    private final long opened = System.nanoTime();
-    private volatile boolean ownBound;
-    private volatile boolean passedBy;
+    private final Duration lockTimeout;
+    private final long openedAt = System.nanoTime();
+    private volatile boolean applicationTimeout;
+    private volatile boolean unwrapped;
     private @Nullable Statement running;
-    private long since = System.nanoTime();
-    private @Nullable Cut cut;
+    private long changedAt = System.nanoTime();
+    private @Nullable CancelReason cancelReason;
 
     /** The reason why a statement was canceled. */
-    sealed interface Cut {
+    sealed interface CancelReason {
 
         /** The statement waited for a lock of a prepared branch of the same transaction. */
-        record OwnBranch(BranchKey holder, String what) implements Cut {
+        record OwnBranch(BranchKey holder, String lockDescription) implements CancelReason {
             @Override
             public String toString() {
-                return "it waits for " + what + ", held by branch " + holder.branch() + " of the same transaction";
+                return "it waits for " + lockDescription + ", held by branch " + holder.branch() + " of the same transaction";
             }
         }
 
         /** The coordinators chose the transaction as the victim of a deadlock. */
-        record Deadlock(String cycle) implements Cut {
+        record Deadlock(String cycle) implements CancelReason {
             @Override
             public String toString() {
                 return "deadlock: " + cycle;
@@ -49,21 +49,21 @@ final class StatementWait {
         }
 
         /** The statement exceeded the lock timeout while waiting for another transaction. */
-        record TooLong(
-                Duration bound, String what, @Nullable String holder) implements Cut {
+        record TimedOut(
+                Duration lockTimeout, String lockDescription, @Nullable String holder) implements CancelReason {
             @Override
             public String toString() {
-                return "it has waited longer than " + bound.toMillis() + " ms for " + what
+                return "it has waited longer than " + lockTimeout.toMillis() + " ms for " + lockDescription
                         + (holder == null ? "" : ", held by the prepared transaction " + holder);
             }
         }
     }
 
-    /** {@code bound} is the lock timeout; zero means no limit. */
-    StatementWait(BranchKey key, int backend, Duration bound) {
+    /** {@code lockTimeout} is the lock timeout; zero means no limit. */
+    StatementWait(BranchKey key, int backend, Duration lockTimeout) {
         this.key = key;
         this.backend = backend;
-        this.bound = bound;
+        this.lockTimeout = lockTimeout;
     }
 
     BranchKey key() {
@@ -75,43 +75,43 @@ final class StatementWait {
     }
 
     /** Records that the application has set its own lock timeout, which the server enforces. */
-    void boundByTheApplication() {
-        ownBound = true;
+    void markApplicationTimeout() {
+        applicationTimeout = true;
     }
 
     /** Returns the lock timeout to enforce; zero means no limit. */
-    Duration bound() {
-        return ownBound ? Duration.ZERO : bound;
+    Duration lockTimeout() {
+        return applicationTimeout ? Duration.ZERO : lockTimeout;
     }
 
-    void passedBy() {
-        passedBy = true;
+    void onUnwrap() {
+        unwrapped = true;
     }
 
-    synchronized void begins(Statement statement) {
+    synchronized void beforeStatement(Statement statement) {
         running = statement;
-        since = System.nanoTime();
-        cut = null;
+        changedAt = System.nanoTime();
+        cancelReason = null;
     }
 
-    synchronized void ends() {
+    synchronized void afterStatement() {
         running = null;
-        since = System.nanoTime();
+        changedAt = System.nanoTime();
     }
 
     /** Whether a statement may have been waiting for at least this long. */
-    synchronized boolean isSlow(Duration least) {
-        return backend != 0 && (running != null || passedBy) && System.nanoTime() - since >= least.toNanos();
+    synchronized boolean isSlow(Duration threshold) {
+        return backend != 0 && (running != null || unwrapped) && System.nanoTime() - changedAt >= threshold.toNanos();
     }
 
     /** Whether the branch has been open for at least this long, in a known server process. */
-    boolean isOlderThan(Duration least) {
-        return backend != 0 && System.nanoTime() - opened >= least.toNanos();
+    boolean isOlderThan(Duration threshold) {
+        return backend != 0 && System.nanoTime() - openedAt >= threshold.toNanos();
     }
 
     /** Returns a value that changes whenever a statement begins or ends. */
     synchronized long stamp() {
-        return since;
+        return changedAt;
     }
 
     /**
@@ -119,13 +119,13 @@ final class StatementWait {
      *
      * @return false if no statement is known, so the caller must cancel it through the server
      */
-    boolean cut(Cut why, long stamp) throws SQLException {
+    boolean cancel(CancelReason reason, long stamp) throws SQLException {
         Statement statement;
         synchronized (this) {
-            if (since != stamp) {
+            if (changedAt != stamp) {
                 return true;
             }
-            cut = why;
+            cancelReason = reason;
             statement = running;
         }
         if (statement == null) {
@@ -136,34 +136,34 @@ final class StatementWait {
     }
 
     /** Returns the exception to throw for a failed statement. */
-    synchronized Exception explains(SQLException e) {
-        Cut why = cut;
-        if (why == null || !PostgresStates.QUERY_CANCELED.equals(e.getSQLState())) {
+    synchronized Exception translateFailure(SQLException e) {
+        CancelReason reason = cancelReason;
+        if (reason == null || !PostgresStates.QUERY_CANCELED.equals(e.getSQLState())) {
             return e;
         }
-        if (why instanceof Cut.Deadlock deadlock) {
+        if (reason instanceof CancelReason.Deadlock deadlock) {
             // The whole transaction must end, even if the application catches the exception.
             BranchScope.current().ifPresent(scope -> scope.branches()
-                    .setFatal(new AbortCause(AbortReason.DEADLOCK.wireName(), deadlock.cycle())));
+                    .setGlobalRollbackOnly(new AbortCause(AbortReason.DEADLOCK.wireName(), deadlock.cycle())));
             return new SQLException(
                     "Transaction " + key.transaction() + " was aborted to break a deadlock: " + deadlock.cycle(),
                     DEADLOCK_DETECTED,
                     e);
         }
-        if (why instanceof Cut.TooLong late) {
+        if (reason instanceof CancelReason.TimedOut timedOut) {
             return new SQLException(
                     "Branch " + key.branch() + " of transaction " + key.transaction() + " has waited longer than "
-                            + late.bound().toMillis() + " ms for " + late.what()
-                            + (late.holder() == null ? "" : ", held by the prepared transaction " + late.holder())
+                            + timedOut.lockTimeout().toMillis() + " ms for " + timedOut.lockDescription()
+                            + (timedOut.holder() == null ? "" : ", held by the prepared transaction " + timedOut.holder())
                             + " (concordat.participant.lock-timeout)",
                     PostgresStates.LOCK_NOT_AVAILABLE,
                     e);
         }
-        Cut.OwnBranch own = (Cut.OwnBranch) why;
+        CancelReason.OwnBranch ownBranch = (CancelReason.OwnBranch) reason;
         return new BranchRefusedException(
                 key.transaction(),
-                "branch " + key.branch() + " waits for " + own.what() + ", which branch "
-                        + own.holder().branch()
+                "branch " + key.branch() + " waits for " + ownBranch.lockDescription() + ", which branch "
+                        + ownBranch.holder().branch()
                         + " of the same transaction has prepared and will hold until the outcome, so it"
                         + " would wait forever. Do both in one local transaction (@Transactional on the"
                         + " method that does both, or one call instead of two), or begin the global"

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns what {@link BranchWatch} has observed into reports for deadlock detection. Only its thread calls it. */
+/** Turns what {@link LockWaitWatchdog} has observed into reports for deadlock detection. Only its thread calls it. */
 final class WaitReports {
 
     private static final int MAX_TABLES = 100;
@@ -24,14 +24,14 @@ final class WaitReports {
     private final WaitReporter.Channel channel;
     private final DatabaseIdentity database;
     private final LockInspector locks;
-    private final BiConsumer<BranchWatch.Slow, StatementWait.Cut> cancel;
+    private final BiConsumer<LockWaitWatchdog.SlowStatement, StatementWait.CancelReason> cancel;
     private boolean skipsHolds;
 
     WaitReports(
             WaitReporter.Channel channel,
             DatabaseIdentity database,
             LockInspector locks,
-            BiConsumer<BranchWatch.Slow, StatementWait.Cut> cancel) {
+            BiConsumer<LockWaitWatchdog.SlowStatement, StatementWait.CancelReason> cancel) {
         this.channel = channel;
         this.database = database;
         this.locks = locks;
@@ -47,35 +47,35 @@ final class WaitReports {
     }
 
     /** Reports the waits and the long-running branches. Without waits, it does so at every other call. */
-    void send(List<BranchWatch.Slow> slow, List<LockInspector.Wait> observed, List<StatementWait> open) {
+    void send(List<LockWaitWatchdog.SlowStatement> slow, List<LockInspector.Wait> observed, List<StatementWait> open) {
         List<WaitsRequest.Wait> waits = edges(slow, observed);
         skipsHolds = !skipsHolds;
         if (waits.isEmpty() && (open.isEmpty() || skipsHolds)) {
             return;
         }
         List<Hold> holds = open.stream()
-                .map(branch -> new Hold(branch.key().transaction().value(), database.process(), branch.backend()))
+                .map(branch -> new Hold(branch.key().transaction().value(), database.serverProcessKey(), branch.backend()))
                 .toList();
         channel.send(waits, holds, deadlock -> slow.stream()
-                .filter(found -> found.branch().key().transaction().value().equals(deadlock.victim()))
-                .forEach(found -> cancel.accept(found, new StatementWait.Cut.Deadlock(deadlock.cycle()))));
+                .filter(statement -> statement.branch().key().transaction().value().equals(deadlock.victim()))
+                .forEach(statement -> cancel.accept(statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle()))));
     }
 
-    private List<WaitsRequest.Wait> edges(List<BranchWatch.Slow> slow, List<LockInspector.Wait> observed) {
-        Set<Integer> behindSessions =
+    private List<WaitsRequest.Wait> edges(List<LockWaitWatchdog.SlowStatement> slow, List<LockInspector.Wait> observed) {
+        Set<Integer> blockedBySessions =
                 observed.stream().map(LockInspector.Wait::backend).collect(Collectors.toCollection(HashSet::new));
-        observed.stream().filter(wait -> wait.holder() != null).forEach(wait -> behindSessions.remove(wait.backend()));
+        observed.stream().filter(wait -> wait.holder() != null).forEach(wait -> blockedBySessions.remove(wait.backend()));
         Map<Integer, List<Integer>> sessions =
-                behindSessions.isEmpty() ? Map.of() : locks.blockingSessions(behindSessions);
+                blockedBySessions.isEmpty() ? Map.of() : locks.blockingSessions(blockedBySessions);
         List<WaitsRequest.Wait> edges = new ArrayList<>();
-        for (BranchWatch.Slow found : slow) {
+        for (LockWaitWatchdog.SlowStatement statement : slow) {
             // A statement that has ended since the stamp was taken may not be the one that was observed.
-            if (found.branch().stamp() != found.stamp()) {
+            if (statement.branch().stamp() != statement.stamp()) {
                 continue;
             }
             observed.stream()
-                    .filter(wait -> wait.backend() == found.branch().backend())
-                    .forEach(wait -> holders(wait, sessions).forEach(holder -> edges.add(edge(found, wait, holder))));
+                    .filter(wait -> wait.backend() == statement.branch().backend())
+                    .forEach(wait -> holders(wait, sessions).forEach(holder -> edges.add(edge(statement, wait, holder))));
         }
         return edges;
     }
@@ -88,16 +88,16 @@ final class WaitReports {
                                 key.transaction().value(), key.branch().value(), Gid.participantOf(gid), null, null))
                         .stream()
                 : sessions.getOrDefault(wait.backend(), List.of()).stream()
-                        .map(pid -> new Holder(null, null, null, database.process(), pid));
+                        .map(pid -> new Holder(null, null, null, database.serverProcessKey(), pid));
     }
 
-    private static WaitsRequest.Wait edge(BranchWatch.Slow found, LockInspector.Wait wait, Holder holder) {
-        BranchKey key = found.branch().key();
+    private static WaitsRequest.Wait edge(LockWaitWatchdog.SlowStatement statement, LockInspector.Wait wait, Holder holder) {
+        BranchKey key = statement.branch().key();
         String tables = wait.tables();
         return new WaitsRequest.Wait(
                 key.transaction().value(),
                 key.branch().value(),
-                wait.backend() + "-" + found.stamp(),
+                wait.backend() + "-" + statement.stamp(),
                 holder,
                 key.cluster(),
                 tables == null ? null : tables.substring(0, Math.min(tables.length(), MAX_TABLES)));

@@ -1,0 +1,27 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.Invocation;
+import java.util.List;
+
+/** Formats the output that several commands share. */
+final class ClusterReport {
+
+    private ClusterReport() {}
+
+    static String headline(ClusterReading cluster) {
+        long up = cluster.nodes().stream().filter(NodeReading::responded).count();
+        return (cluster.leader() == null ? "NO LEADER" : cluster.leader() + " leads") + ", " + up + " of "
+                + ClusterChecks.pluralize(cluster.nodes().size(), "node") + " up";
+    }
+
+    static Verdict verdict(List<ClusterFinding> findings) {
+        return Verdict.worst(findings.stream().map(ClusterFinding::severity).toList());
+    }
+
+    static String findings(List<ClusterFinding> findings, Invocation invocation) {
+        StringBuilder text = new StringBuilder();
+        findings.forEach(clusterFinding -> text.append("\n").append(clusterFinding.text(invocation)));
+        return text.toString();
+    }
+}

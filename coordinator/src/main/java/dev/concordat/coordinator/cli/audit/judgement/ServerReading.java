@@ -1,8 +1,0 @@
-package dev.concordat.coordinator.cli.audit.judgement;
-
-/** The settings and state of a whole database server. */
-public sealed interface ServerReading permits PostgresServerReading, MySqlServerReading {
-
-    /** Returns a key that is equal for the databases of one server. */
-    String server();
-}

@@ -1,8 +1,0 @@
-/**
- * The pure part of the audit, which turns database rows and coordinator responses into findings. It uses no clock or
- * I/O.
- */
-@NullMarked
-package dev.concordat.coordinator.cli.audit.judgement;
-
-import org.jspecify.annotations.NullMarked;

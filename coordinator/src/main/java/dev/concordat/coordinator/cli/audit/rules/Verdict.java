@@ -1,0 +1,41 @@
+package dev.concordat.coordinator.cli.audit.rules;
+
+import java.util.List;
+
+/** The overall result of the audit. */
+public enum Verdict {
+    /** Nothing is wrong, and any in-doubt branches are recent. */
+    CLEAN(0),
+    /** Something needs attention. */
+    WARNINGS(4),
+    /** A guarantee is violated. */
+    VIOLATIONS(3);
+
+    private final int exitCode;
+
+    Verdict(int exitCode) {
+        this.exitCode = exitCode;
+    }
+
+    /** Returns the process exit code. */
+    public int exitCode() {
+        return exitCode;
+    }
+
+    /** Returns the verdict for the worst finding. */
+    public static Verdict of(List<Finding> findings) {
+        return worst(findings.stream().map(Finding::severity).toList());
+    }
+
+    /** Returns the verdict for the worst severity. */
+    public static Verdict worst(List<Severity> severities) {
+        return severities.stream()
+                .map(severity -> switch (severity) {
+                    case NOTE, IN_DOUBT -> CLEAN;
+                    case WARNING -> WARNINGS;
+                    case VIOLATION -> VIOLATIONS;
+                })
+                .max(Enum::compareTo)
+                .orElse(CLEAN);
+    }
+}

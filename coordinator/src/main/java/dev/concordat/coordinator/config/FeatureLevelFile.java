@@ -1,0 +1,90 @@
+package dev.concordat.coordinator.config;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.log.LogObserver;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Effect;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the last active feature level in a file next to the log, so that an older version is rejected at startup and
+ * not in the middle of the replay. Correctness does not depend on the file: entries and snapshots carry their level,
+ * and a node stops at one that is too high.
+ */
+final class FeatureLevelFile implements LogObserver {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(FeatureLevelFile.class);
+    private static final String NAME = "feature.level";
+
+    private final Path file;
+    private final AtomicInteger storedLevel = new AtomicInteger();
+
+    FeatureLevelFile(Path dataDir) {
+        this.file = dataDir.resolve(NAME);
+    }
+
+    /**
+     * Checks that this version supports the stored feature level.
+     *
+     * @throws dev.concordat.coordinator.log.NewerLevelException if it does not
+     */
+    void check() {
+        try {
+            if (Files.exists(file)) {
+                int level = Integer.parseInt(Files.readString(file).strip());
+                FeatureLevels.require(level, "the cluster of this data directory");
+                storedLevel.set(level);
+            }
+        } catch (IOException | NumberFormatException e) {
+            LOGGER.atWarn()
+                    .setCause(e)
+                    .addKeyValue("file", file)
+                    .log("Could not read the feature level of the data directory");
+        }
+    }
+
+    @Override
+    public void onApplied(long index, List<Effect> effects, CoordinatorState after) {
+        int level = after.nodes().level();
+        if (storedLevel.getAndSet(level) != level) {
+            Thread.ofVirtual().name("level-file").start(() -> write(level));
+        }
+    }
+
+    private synchronized void write(int level) {
+        try {
+            Path temporary = file.resolveSibling(NAME + ".tmp");
+            try (FileChannel out = FileChannel.open(
+                    temporary,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.TRUNCATE_EXISTING)) {
+                out.write(ByteBuffer.wrap(Integer.toString(level).getBytes(StandardCharsets.US_ASCII)));
+                out.force(true);
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            LOGGER.atWarn()
+                    .setCause(e)
+                    .addKeyValue("file", file)
+                    .log("Could not record the feature level in the data directory");
+        }
+    }
+
+    @Override
+    public void onLeaderReady(long term) {}
+
+    @Override
+    public void onNotLeader() {}
+}

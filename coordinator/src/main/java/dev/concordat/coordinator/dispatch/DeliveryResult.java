@@ -1,0 +1,73 @@
+package dev.concordat.coordinator.dispatch;
+
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CommitResult;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a delivery call for one of its branches. */
+sealed interface DeliveryResult {
+
+    /** The participant executed the decision. */
+    record Done() implements DeliveryResult {}
+
+    /** The participant cannot prove the branch's outcome. */
+    record Hazard(@Nullable String detail) implements DeliveryResult {}
+
+    /**
+     * There is no result, so the delivery must be retried.
+     *
+     * @param unreachable whether the participant was unreachable, as opposed to not ready
+     */
+    record Failed(String reason, boolean unreachable) implements DeliveryResult {}
+
+    /** Returns one result for every branch of the call, and ignores results for other branches. */
+    static Map<BranchKey, DeliveryResult> of(DeliveryCall deliveryCall, CallResult result) {
+        Map<BranchKey, DeliveryResult> responses = new HashMap<>();
+        switch (result) {
+            case CallResult.Answered answered -> {
+                Map<BranchKey, BranchResult> results = ResultIndex.of(deliveryCall.branches(), answered.results());
+                deliveryCall.branches().forEach(key -> responses.put(key, read(deliveryCall.verb(), results.get(key))));
+            }
+            case CallResult.Unusable unusable -> fill(deliveryCall, responses, new Failed(unusable.reason(), false));
+            case CallResult.NoAnswer noResponse -> fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
+            case CallResult.NotReached notReached -> fill(deliveryCall, responses, new Failed(notReached.reason(), true));
+            case CallResult.NotCalled notCalled -> fill(deliveryCall, responses, new Failed(notCalled.reason(), false));
+        }
+        return responses;
+    }
+
+    private static void fill(DeliveryCall deliveryCall, Map<BranchKey, DeliveryResult> responses, Failed failure) {
+        deliveryCall.branches().forEach(key -> responses.put(key, failure));
+    }
+
+    private static DeliveryResult read(Verb verb, @Nullable BranchResult result) {
+        if (result == null) {
+            return new Failed("the answer has no result for this branch", false);
+        }
+        try {
+            return switch (verb) {
+                case COMMIT ->
+                    switch (CommitResult.fromWire(result.result())) {
+                        case DONE -> new Done();
+                        case RETRY -> retry(result);
+                        case HAZARD -> new Hazard(result.detail());
+                    };
+                case ABORT ->
+                    switch (AbortResult.fromWire(result.result())) {
+                        case DONE -> new Done();
+                        case RETRY -> retry(result);
+                    };
+                case PREPARE -> throw new IllegalArgumentException("a vote is no answer to a decision");
+            };
+        } catch (IllegalArgumentException unknownResult) {
+            return new Failed("unknown result: " + unknownResult.getMessage(), false);
+        }
+    }
+
+    private static Failed retry(BranchResult result) {
+        return new Failed(result.detail() == null ? "retry" : "retry: " + result.detail(), false);
+    }
+}

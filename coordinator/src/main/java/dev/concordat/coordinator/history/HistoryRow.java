@@ -1,0 +1,76 @@
+package dev.concordat.coordinator.history;
+
+import dev.concordat.coordinator.rest.ViewMapper;
+import dev.concordat.coordinator.transaction.Decided;
+import dev.concordat.coordinator.transaction.Finished;
+import dev.concordat.protocol.TransactionView;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction as stored in the history.
+ *
+ * @param owner the owning principal; null if there is none
+ * @param rank higher for a row with more information: finished outranks still aborting, and complete outranks a summary
+ */
+record HistoryRow(
+        String id,
+        @Nullable String name,
+        String status,
+        @Nullable String reason,
+        Instant endedAt,
+        List<String> participants,
+        @Nullable String owner,
+        int rank,
+        TransactionView view) {
+
+    private static final int RANK_FINISHED = 2;
+    private static final int RANK_COMPLETE = 1;
+
+    static HistoryRow of(Decided transaction, ViewMapper viewMapper) {
+        TransactionView view = viewMapper.of(transaction);
+        return new HistoryRow(
+                view.transaction(),
+                view.name(),
+                view.status(),
+                view.reason(),
+                transaction instanceof Finished finished
+                        ? finished.completedAt().instant()
+                        : transaction.decidedAt().instant(),
+                transaction.branches().all().stream()
+                        .map(branch -> branch.participant().value())
+                        .distinct()
+                        .toList(),
+                transaction.header().owner(),
+                (transaction instanceof Finished ? RANK_FINISHED : 0)
+                        + (transaction.timeline().isSummary() ? 0 : RANK_COMPLETE),
+                view);
+    }
+
+    /** Returns a minimal copy, for when the database rejects the row's text values. */
+    HistoryRow minimal() {
+        return new HistoryRow(
+                id,
+                null,
+                status,
+                reason,
+                endedAt,
+                List.of(),
+                owner,
+                rank & ~RANK_COMPLETE,
+                new TransactionView(
+                        id,
+                        null,
+                        status,
+                        view.decision(),
+                        reason,
+                        view.createdAt(),
+                        null,
+                        view.decidedAt(),
+                        view.completedAt(),
+                        List.of(),
+                        List.of(),
+                        true));
+    }
+}

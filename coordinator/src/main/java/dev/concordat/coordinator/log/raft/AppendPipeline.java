@@ -1,0 +1,25 @@
+package dev.concordat.coordinator.log.raft;
+
+import dev.concordat.coordinator.log.Replica;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * The components that every entry passes through on this node, regardless of its origin.
+ *
+ * @param executor runs the tasks that wait for an entry
+ */
+record AppendPipeline(LocalAppends local, AppendBatcher batcher, ForwardingTracker forwarders, ExecutorService executor) {
+
+    static AppendPipeline of(RaftOptions options, long incarnation, Replica replica) {
+        ExecutorService executor = Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name("log-", 0).factory());
+        ForwardingTracker forwardingTracker = new ForwardingTracker(System::nanoTime);
+        AppendBatcher batcher = new AppendBatcher(
+                () -> replica.applied().state().nodes().level(),
+                forwardingTracker::hasRecentTransactions,
+                options.timing().leaderTimeout(),
+                executor);
+        return new AppendPipeline(new LocalAppends(options.node(), incarnation), batcher, forwardingTracker, executor);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.concordat.coordinator.log.raft;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.AwaitForSignal;
+
+/**
+ * Sends entries and heartbeats to one follower, and sends a new commit index immediately if the follower has waiting
+ * callers. Ratis sends it only with the next entry or heartbeat, which can take half an election timeout (as of Ratis
+ * 3.3.0; see ADR 41).
+ */
+final class EagerCommitAppender extends GrpcLogAppender {
+
+    private final ForwardingTracker forwardingTracker;
+    private final AwaitForSignal signal = new StickySignal();
+    /** The commit index last sent. Each value is sent at most once, regardless of the follower's reply. */
+    private volatile long lastSentCommit = -1;
+
+    private volatile boolean sendingSnapshot;
+    private volatile boolean resendDue;
+
+    EagerCommitAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, ForwardingTracker forwardingTracker) {
+        super(server, leader, follower);
+        this.forwardingTracker = forwardingTracker;
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return signal;
+    }
+
+    /**
+     * A signal that is kept until it is awaited. Ratis loses a signal sent between the check and the wait, which delays
+     * an entry until the next heartbeat.
+     */
+    static final class StickySignal extends AwaitForSignal {
+
+        private final Semaphore signals = new Semaphore(0);
+
+        StickySignal() {
+            super("appender");
+        }
+
+        @Override
+        public boolean await(long time, TimeUnit unit) throws InterruptedException {
+            boolean isSignalled = signals.tryAcquire(time, unit);
+            signals.drainPermits();
+            return isSignalled;
+        }
+
+        @Override
+        public void signal() {
+            signals.release();
+        }
+    }
+
+    /** Ratis calls this before it decides whether to send anything, and again before it decides what to send. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        return shouldSendCommitIndex() ? 0 : super.getHeartbeatWaitTimeMs();
+    }
+
+    /**
+     * Whether a new commit index should be sent now. While entries are in flight, a heartbeat conveys no commit index,
+     * and the reply to those entries wakes this appender.
+     */
+    private boolean shouldSendCommitIndex() {
+        return getRaftLog().getLastCommittedIndex()
+                        > Math.max(lastSentCommit, getFollower().getCommitIndex())
+                && !hasAppendEntries()
+                && !hasPendingDataRequests()
+                && forwardingTracker.isRecent(getFollowerId());
+    }
+
+    @Override
+    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
+        sendingSnapshot = false;
+        rewindIfDue();
+        long committed = getRaftLog().getLastCommittedIndex();
+        boolean conveysCommitIndex = !hasPendingDataRequests();
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        if (request != null) {
+            if (conveysCommitIndex || request.getEntriesCount() > 0) {
+                lastSentCommit = committed;
+            }
+            MessageEvent.emit(getFollowerId(), request.getEntriesCount());
+        }
+        return request;
+    }
+
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        sendingSnapshot = true;
+        return super.newInstallSnapshotRequests(requestId, snapshot);
+    }
+
+    /**
+     * Returns the leader's current view of the follower.
+     *
+     * @param maxResponseAge the maximum age of a response that counts as recent
+     */
+    LeaderPolicy.Follower sample(Duration maxResponseAge) {
+        boolean responsive = getFollower().getLastRpcResponseTime().elapsedTimeMs() <= maxResponseAge.toMillis();
+        return new LeaderPolicy.Follower(getFollowerId().toString(), acknowledged(), responsive, sendingSnapshot);
+    }
+
+    private long acknowledged() {
+        return Math.max(getFollower().getMatchIndex(), getFollower().getCommitIndex());
+    }
+
+    /** Recovers a lost acknowledgement of the last entry, which no heartbeat replaces. */
+    void resendLastEntry() {
+        resendDue = true;
+        notifyLogAppender();
+    }
+
+    /** Runs under the lock with which Ratis guards the follower's next index. */
+    private void rewindIfDue() {
+        if (resendDue && !hasPendingDataRequests()) {
+            resendDue = false;
+            long last = getRaftLog().getNextIndex() - 1;
+            if (acknowledged() < last) {
+                getFollower().computeNextIndex(next -> Math.min(next, last));
+            }
+        }
+    }
+}

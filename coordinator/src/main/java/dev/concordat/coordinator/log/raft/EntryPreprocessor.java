@@ -1,0 +1,95 @@
+package dev.concordat.coordinator.log.raft;
+
+import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.log.EntryCodec;
+import dev.concordat.coordinator.log.LogEntry;
+import dev.concordat.coordinator.log.NewWork;
+import dev.concordat.coordinator.log.Replica;
+import dev.concordat.coordinator.log.UnreadableLogException;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LogTime;
+import java.time.InstantSource;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Processes an entry on the leader before it is appended: adds the leader's timestamp (R4), and rejects entries that
+ * must not get into the log. Thread-safe.
+ */
+final class EntryPreprocessor {
+
+    private final InstantSource clock;
+    private final NodeVitals vitals;
+    private final LocalAppends appends;
+    private final Replica replica;
+    private final ForwardingTracker forwardingTracker;
+
+    EntryPreprocessor(InstantSource clock, NodeVitals vitals, LocalAppends appends, Replica replica, ForwardingTracker forwardingTracker) {
+        this.forwardingTracker = forwardingTracker;
+        this.replica = replica;
+        this.clock = clock;
+        this.vitals = vitals;
+        this.appends = appends;
+    }
+
+    /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
+    TransactionContext process(RaftClientRequest request, StateMachine machine) {
+        byte[] stamp = EntryCodec.timeStamp(new LogTime(clock.millis()));
+        ByteString stamped = request.getMessage().getContent().concat(ByteString.copyFrom(stamp));
+        TransactionContext.Builder context = TransactionContext.newBuilder()
+                .setStateMachine(machine)
+                .setClientRequest(request)
+                .setLogData(stamped);
+        try {
+            LogEntry entry = EntryCodec.decode(stamped.asReadOnlyByteBuffer());
+            for (LogEntry part : entry.parts()) {
+                if (!appends.isLocal(part)) {
+                    forwardingTracker.recordForwarded(
+                            RaftPeerId.valueOf(part.origin()),
+                            part.commands().stream().anyMatch(EntryPreprocessor::isTransactional));
+                }
+            }
+            @Nullable String shortage = vitals.shortage();
+            return shortage != null
+                            && entry.parts().stream()
+                                    .flatMap(part -> part.commands().stream())
+                                    .anyMatch(this::needsFreeSpace)
+                    ? reject(context.build(), new NoSpaceException(shortage))
+                    : context.setStateMachineContext(entry).build();
+        } catch (UnreadableLogException e) {
+            // Once in the log, the entry would halt every node that cannot read it.
+            return reject(context.build(), e);
+        }
+    }
+
+    private boolean needsFreeSpace(Command command) {
+        return vitals.isDiskLow()
+                ? NewWork.startsWork(command)
+                : NewWork.takesMemory(command, replica.applied().state());
+    }
+
+    private static boolean isTransactional(Command command) {
+        return NewWork.startsWork(command) || command instanceof Command.DecideAbort;
+    }
+
+    /** Whether this node has disk space for new work. */
+    boolean hasFreeSpace() {
+        return !vitals.isDiskLow();
+    }
+
+    /** Records that the entry may be in this node's log from now on. */
+    void beforeAppend(TransactionContext transaction) {
+        if (transaction.getStateMachineContext() instanceof LogEntry entry) {
+            entry.parts().forEach(appends::markAppended);
+        }
+    }
+
+    private static TransactionContext reject(TransactionContext context, Exception reason) {
+        context.setException(reason);
+        return context;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.concordat.coordinator.rest;
+
+import dev.concordat.coordinator.security.AllowedUrls;
+import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Converts requested branches, and checks callback URLs against the allowed URLs. */
+@Component
+final class BranchRequestConverter {
+
+    private final AllowedUrls allowed;
+
+    BranchRequestConverter(AllowedUrls allowed) {
+        this.allowed = allowed;
+    }
+
+    List<BranchSpec> convert(@Nullable List<BranchRequest> branches) {
+        return branches == null
+                ? List.of()
+                : branches.stream().map(this::convert).toList();
+    }
+
+    BranchSpec convert(BranchRequest branch) {
+        String callback = branch.callback();
+        if (callback != null && branch.instance() != null) {
+            throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
+                    + " has both a callback and an instance. An instance is called at the URL with which it"
+                    + " registered: remove either the callback or the instance.");
+        }
+        return new BranchSpec(
+                new BranchId(branch.branch()),
+                new ParticipantName(branch.participant()),
+                callback == null ? null : requireAllowedUrl("The callback of branch " + branch.branch(), callback),
+                branch.vote() == null ? null : Vote.fromWire(branch.vote()),
+                branch.instance());
+    }
+
+    /** Returns the URL if it is allowed, and otherwise throws a problem. */
+    String requireAllowedUrl(String subject, String url) {
+        String refusal = allowed.refusalOf(url);
+        if (refusal != null) {
+            throw Problem.URL_NOT_ALLOWED.because(subject + " may not be called: " + refusal
+                    + ". Nothing was stored; correct it, or have it added to concordat.participants.allowed-urls.");
+        }
+        return url;
+    }
+}

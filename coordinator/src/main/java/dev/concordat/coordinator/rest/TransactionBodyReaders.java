@@ -1,0 +1,152 @@
+package dev.concordat.coordinator.rest;
+
+import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.request.BodyReaders;
+import dev.concordat.coordinator.web.request.Identifiers;
+import dev.concordat.coordinator.web.request.JsonFields;
+import dev.concordat.coordinator.web.request.Texts;
+import dev.concordat.protocol.AbortRequest;
+import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
+import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.OutcomesRequest;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ResolveRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Parses the bodies of transaction requests. Every value in a result has been checked for format and limits. */
+@Component
+final class TransactionBodyReaders implements BodyReaders {
+
+    private final Coordinator coordinator;
+
+    TransactionBodyReaders(Coordinator coordinator) {
+        this.coordinator = coordinator;
+    }
+
+    @Override
+    public Map<Class<?>, Function<JsonFields, ?>> all() {
+        return Map.of(
+                BeginRequest.class, this::begin,
+                BranchRequest.class, this::branch,
+                CommitRequest.class, this::commit,
+                CommitsRequest.class, this::commits,
+                AbortRequest.class, this::abort,
+                OutcomesRequest.class, this::outcomes,
+                ResolveRequest.class, TransactionBodyReaders::resolve);
+    }
+
+    /** Returns the maximum timeout under the cluster's current policy. */
+    private Duration maxLifetime() {
+        return coordinator.applied().policy().maxLifetime();
+    }
+
+    private BeginRequest begin(JsonFields fields) {
+        return new BeginRequest(
+                fields.optionalText("name", Texts.MAX_NAME), fields.optionalDuration("timeout", maxLifetime()));
+    }
+
+    private BranchRequest branch(JsonFields fields) {
+        return new BranchRequest(
+                fields.value("branch", BranchId::new).value(),
+                fields.value("participant", ParticipantName::new).value(),
+                fields.optionalValue("vote", TransactionBodyReaders::vote),
+                fields.optionalRawText("callback"),
+                fields.optionalValue("instance", Identifiers::parseInstance));
+    }
+
+    private CommitRequest commit(JsonFields fields) {
+        return new CommitRequest(
+                fields.optionalDuration("timeout", maxLifetime()),
+                branches(fields),
+                fields.optionalValue("await", text -> Texts.oneOf(text, "completion", "decision")));
+    }
+
+    private CommitsRequest commits(JsonFields fields) {
+        List<GroupedCommit> commits = fields.list("commits", this::groupedCommit);
+        if (commits.size() > Limits.MAX_COMMITS) {
+            throw Problem.TOO_LARGE.because(
+                    "A call carries at most " + Limits.MAX_COMMITS + " commits: split the list.");
+        }
+        return new CommitsRequest(commits);
+    }
+
+    private GroupedCommit groupedCommit(JsonFields fields) {
+        String transaction = fields.value("transaction", TransactionId::parse).value();
+        List<BranchRequest> branches = branches(fields);
+        if (branches == null || branches.stream().anyMatch(branch -> branch.vote() == null)) {
+            throw Problem.INVALID_REQUEST.because(
+                    "Each commit in a list must include its branches with their votes, so that it does not"
+                            + " wait for the participants of another: send commits without votes separately, to"
+                            + " /v1/transactions/{id}/commit.");
+        }
+        return new GroupedCommit(transaction, branches, fields.optionalText("traceparent", Texts.MAX_NAME));
+    }
+
+    private AbortRequest abort(JsonFields fields) {
+        return new AbortRequest(fields.optionalReason("reason"), branches(fields));
+    }
+
+    private OutcomesRequest outcomes(JsonFields fields) {
+        List<Inquiry> inquiries = fields.list("inquiries", this::inquiry);
+        if (inquiries.size() > Limits.MAX_INQUIRIES) {
+            throw Problem.TOO_LARGE.because(
+                    "A call carries at most " + Limits.MAX_INQUIRIES + " inquiries: split the list.");
+        }
+        return new OutcomesRequest(inquiries);
+    }
+
+    private static ResolveRequest resolve(JsonFields fields) {
+        return new ResolveRequest(
+                fields.value("outcome", text -> Texts.oneOf(text, "committed", "aborted")), requiredReason(fields));
+    }
+
+    private Inquiry inquiry(JsonFields fields) {
+        return new Inquiry(
+                fields.value("transaction", TransactionId::parse).value(),
+                fields.value("branch", BranchId::new).value(),
+                fields.optionalFlag("expired"),
+                fields.optionalValue("participant", name -> new ParticipantName(name).value()));
+    }
+
+    /** Reads the branch list and drops duplicates. */
+    private @Nullable List<BranchRequest> branches(JsonFields fields) {
+        List<BranchRequest> listed = fields.optionalList("branches", this::branch);
+        if (listed == null) {
+            return null;
+        }
+        List<BranchRequest> distinct = new ArrayList<>(new LinkedHashSet<>(listed));
+        if (distinct.size() > Limits.MAX_BRANCHES) {
+            throw Problem.TOO_LARGE.because("A transaction has at most " + Limits.MAX_BRANCHES
+                    + " branches: use several transactions, or let one participant do more.");
+        }
+        return distinct;
+    }
+
+    private static String vote(String text) {
+        return Texts.oneOf(text, Vote.PREPARED.wireName(), Vote.READ_ONLY.wireName());
+    }
+
+    private static String requiredReason(JsonFields fields) {
+        String reason = Texts.sanitizeReason(fields.rawText("reason"));
+        if (reason.isBlank()) {
+            throw Problem.INVALID_REQUEST.because("reason is blank: describe what you found.");
+        }
+        return reason;
+    }
+}

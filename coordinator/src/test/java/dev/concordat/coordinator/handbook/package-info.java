@@ -1,5 +1,0 @@
-/** Tests that the documentation pages are complete and correctly linked. */
-@NullMarked
-package dev.concordat.coordinator.handbook;
-
-import org.jspecify.annotations.NullMarked;

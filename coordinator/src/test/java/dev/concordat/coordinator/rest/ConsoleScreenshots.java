@@ -1,0 +1,165 @@
+package dev.concordat.coordinator.rest;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Browser.NewContextOptions;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import dev.concordat.coordinator.rest.ConsoleBrowser.View;
+import dev.concordat.verification.support.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Generates the screenshots for the documentation: three nodes, a working bank, a clinic that is down, and a ledger
+ * that cannot prove the outcome of its branch. {@code -Dconsole.pictures} names the directory, and {@code
+ * -Dconsole.all-looks=true} adds dark and phone variants.
+ */
+@SequentialApplicationTests
+@EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
+class ConsoleScreenshots {
+
+    private static final Duration SCENARIO_DURATION = Duration.ofSeconds(45);
+    private static final long PAUSE_NANOS = 60_000_000;
+    private static final List<String> NAMES = List.of("transfer", "monthly rent", "payroll", "refund");
+
+    enum Appearance {
+        LIGHT(1180, 760, ColorScheme.LIGHT, ""),
+        DARK(1180, 760, ColorScheme.DARK, "-dark"),
+        PHONE(390, 800, ColorScheme.LIGHT, "-phone");
+
+        private final int width;
+        private final int height;
+        private final ColorScheme scheme;
+        private final String suffix;
+
+        Appearance(int width, int height, ColorScheme scheme, String suffix) {
+            this.width = width;
+            this.height = height;
+            this.scheme = scheme;
+            this.suffix = suffix;
+        }
+
+        NewContextOptions options() {
+            return new NewContextOptions().setViewportSize(width, height).setColorScheme(scheme);
+        }
+    }
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    private String stuck = "";
+
+    @Test
+    void generatesScreenshots() throws IOException, InterruptedException {
+        String members =
+                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(Ports.free(), Ports.free(), Ports.free());
+        try (ConsoleBrowser browser = ConsoleBrowser.start();
+                RunningNode n1 = node("n1", members);
+                RunningNode n2 = node("n2", members);
+                RunningNode n3 = node("n3", members);
+                FixedResultParticipant bank = new FixedResultParticipant("done", "");
+                FixedResultParticipant ledger =
+                        new FixedResultParticipant("hazard", "neither the prepared transaction nor its fence row is there")) {
+            n1.awaitReadiness(200);
+            n2.awaitReadiness(200);
+            n3.awaitReadiness(200);
+            register(n1, "bank-a", "a-1", bank.url(), "PT5M");
+            register(n1, "bank-a", "a-2", bank.url(), "PT5M");
+            register(n1, "bank-b", "b-1", bank.url(), "PT5M");
+            register(n1, "ledger", "l-1", ledger.url(), "PT5M");
+            register(n1, "clinic", "c-1", "http://127.0.0.1:" + Ports.free(), "PT1S");
+            stuck = commit(n1, "monthly closing", "bank-a", "ledger");
+            commit(n1, "appointment 4711", "bank-b", "clinic");
+            commit(n1, "appointment 4712", "bank-a", "clinic");
+            Thread traffic = Thread.startVirtualThread(() -> work(n1));
+            Thread.sleep(SCENARIO_DURATION);
+            capture(browser, leader(n1, n2, n3).base());
+            traffic.interrupt();
+            traffic.join();
+        }
+    }
+
+    /** Returns the leader, which knows the replication progress of the other nodes. */
+    private static RunningNode leader(RunningNode... nodes) {
+        return Stream.of(nodes)
+                .filter(node -> {
+                    RunningNode.Response cluster = node.get("/v1/cluster");
+                    return cluster.text("leader").equals(cluster.text("node"));
+                })
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private RunningNode node(String name, String members) {
+        return RunningNode.startUnready(
+                directory.resolve(name), "--concordat.node-id=" + name, "--concordat.raft.members=" + members);
+    }
+
+    private static void register(RunningNode node, String participant, String instance, String url, String ttl) {
+        node.put(
+                "/v1/participants/" + participant + "/instances/" + instance,
+                "{\"url\":\"" + url + "\",\"ttl\":\"" + ttl + "\"}");
+    }
+
+    /** Generates varying traffic until interrupted. */
+    private static void work(RunningNode node) {
+        try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int turn = 0; !Thread.currentThread().isInterrupted(); turn++) {
+                String name = NAMES.get(turn * 7 % NAMES.size());
+                callers.execute(
+                        turn % 11 == 5
+                                ? () -> node.post("/v1/transactions/" + node.newId() + "/abort", "{}")
+                                : () -> commit(node, name, "bank-a", "bank-b"));
+                LockSupport.parkNanos((long) (PAUSE_NANOS * (1 + Math.sin(turn / 60.0) * 0.6)));
+            }
+        }
+    }
+
+    private static String commit(RunningNode node, String name, String first, String second) {
+        String id = node.post("/v1/transactions", "{\"name\":\"" + name + "\"}").text("transaction");
+        node.post("/v1/transactions/" + id + "/commit", """
+                {"await":"decision","branches":[{"branch":"1","participant":"%s","vote":"prepared"},
+                {"branch":"2","participant":"%s","vote":"prepared"}]}""".formatted(first, second));
+        return id;
+    }
+
+    private void capture(ConsoleBrowser browser, String base) throws IOException {
+        Path target = Path.of(System.getProperty("console.pictures", "."));
+        List<Appearance> appearances = Boolean.getBoolean("console.all-looks") ? List.of(Appearance.values()) : List.of(Appearance.LIGHT);
+        for (Appearance appearance : appearances) {
+            try (View view = browser.open("", appearance.options())) {
+                Page page = view.page();
+                for (String name :
+                        List.of("overview", "in-doubt", "transactions", "transaction", "participants", "cluster")) {
+                    String address =
+                            switch (name) {
+                                case "overview" -> "";
+                                case "transaction" -> "/transactions/" + stuck;
+                                default -> "/" + name;
+                            };
+                    page.navigate(base + "/console" + address);
+                    assertThat(page.getByRole(AriaRole.HEADING, new Page.GetByRoleOptions().setLevel(1)))
+                            .isVisible();
+                    assertThat(page.locator("main .loading")).hasCount(0);
+                    assertThat(page.getByText("Live from")).hasCount(1);
+                    int height = (Integer) page.evaluate(
+                            "Math.round(document.querySelector('main').getBoundingClientRect().bottom) + 30");
+                    page.setViewportSize(appearance.width, name.equals("transactions") ? appearance.height : height);
+                    SmallPng.write(page.screenshot(), target.resolve("console-" + name + appearance.suffix + ".png"));
+                    page.setViewportSize(appearance.width, appearance.height);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.concordat.participant.internal.context;
+
+import dev.concordat.participant.internal.branch.LocalWork;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Identifies the application code that ran the current thread's local transaction, at the time when that transaction
+ * ends.
+ */
+public final class LocalWorkResolver {
+
+    private static final List<String> FRAMEWORK_PACKAGES = List.of(
+            "dev.concordat.participant.internal.jdbc.",
+            "dev.concordat.participant.internal.resource.",
+            "dev.concordat.participant.internal.context.",
+            "org.springframework.",
+            "org.hibernate.",
+            "org.jooq.",
+            "com.zaxxer.hikari.",
+            "io.github.resilience4j.",
+            "java.",
+            "jdk.",
+            "sun.");
+
+    private static final ThreadLocal<@Nullable Integer> TOLERATED = new ThreadLocal<>();
+
+    private LocalWorkResolver() {}
+
+    /** Describes the local transaction that is about to end on this thread. */
+    public static LocalWork current() {
+        boolean active = TransactionSynchronizationManager.isActualTransactionActive();
+        String name = TransactionSynchronizationManager.getCurrentTransactionName();
+        return new LocalWork(
+                active && name != null ? qualify(name) : caller(active),
+                TOLERATED.get() != null
+                        || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()));
+    }
+
+    /** Describes work that the current thread does in a resource that has no local transaction of Spring's. */
+    public static LocalWork of(String definition) {
+        return new LocalWork(definition, TOLERATED.get() != null);
+    }
+
+    /**
+     * Adds the caller to the name of a library method, such as the {@code save} that all repositories share, which
+     * would otherwise be ambiguous.
+     */
+    private static String qualify(String name) {
+        return isFrameworkClass(name) ? name + " at " + caller(true) : name;
+    }
+
+    /**
+     * Returns the code that began an unnamed transaction. The line number is included for a template, which is called
+     * at the same line in every attempt. Code that calls {@code commit} and {@code rollback} directly does so at
+     * different lines of one method.
+     */
+    private static String caller(boolean byTemplate) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> !isFrameworkClass(frame.getClassName()))
+                        .findFirst())
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName()
+                        + (byTemplate ? ":" + frame.getLineNumber() : ""))
+                .orElse("");
+    }
+
+    /** Avoids a stream, because it runs for each stack frame of every local transaction. */
+    private static boolean isFrameworkClass(String type) {
+        for (String prefix : FRAMEWORK_PACKAGES) {
+            if (type.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Allows the global transaction to commit without work that rolls back on this thread, until the result is closed.
+     */
+    public static Tolerance tolerate() {
+        Integer previous = TOLERATED.get();
+        TOLERATED.set(previous == null ? 1 : previous + 1);
+        return () -> {
+            if (previous == null) {
+                TOLERATED.remove();
+            } else {
+                TOLERATED.set(previous);
+            }
+        };
+    }
+
+    /** Ends the tolerance when closed. Close it on the thread that created it. */
+    @FunctionalInterface
+    public interface Tolerance extends AutoCloseable {
+        @Override
+        void close();
+    }
+}

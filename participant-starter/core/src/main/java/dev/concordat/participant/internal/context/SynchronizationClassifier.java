@@ -1,0 +1,142 @@
+package dev.concordat.participant.internal.context;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.transaction.support.ResourceHolderSynchronization;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/**
+ * Decides which transaction synchronizations depend on the outcome and must be deferred until it is known. They are
+ * classified by the methods that they implement, because no list of classes could be complete. One that handles suspend
+ * or resume belongs to its thread and local transaction. Any other depends on the outcome if it implements {@code
+ * afterCommit} or reads the status in {@code afterCompletion}. The rest only clean up. Thread-safe.
+ */
+final class SynchronizationClassifier {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SynchronizationClassifier.class);
+    private static final String AFTER_COMMIT = "afterCommit";
+    private static final String AFTER_COMPLETION = "afterCompletion";
+    private static final ClassValue<Boolean> NEEDS_OUTCOME = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return classify(type);
+        }
+    };
+
+    private SynchronizationClassifier() {}
+
+    /** Returns whether the callback must wait for the outcome. Otherwise it runs on the thread that registered it. */
+    static boolean needsOutcome(TransactionSynchronization callback) {
+        return !OutboxCapture.covers(callback) && NEEDS_OUTCOME.get(callback.getClass());
+    }
+
+    static boolean classify(Class<?> type) {
+        if (ResourceHolderSynchronization.class.isAssignableFrom(type)) {
+            if (sendsAfterCommit(type)) {
+                LOG.warn(
+                        "A non-JDBC resource commits with the local transaction, when the branch is prepared, and is"
+                                + " not rolled back if the global transaction aborts. Add dev.concordat:concordat-outbox, and send through a template bean, type={}",
+                        type.getName());
+            }
+            return false;
+        }
+        if (overrides(TransactionSynchronization.class, type, "suspend")
+                || overrides(TransactionSynchronization.class, type, "resume")) {
+            return false;
+        }
+        return overrides(TransactionSynchronization.class, type, AFTER_COMMIT)
+                || (overrides(TransactionSynchronization.class, type, AFTER_COMPLETION, int.class)
+                        && readsStatus(declaringClass(type)));
+    }
+
+    /** Matches the method by name only, because each kind of resource has its own holder type in the signature. */
+    private static boolean sendsAfterCommit(Class<?> type) {
+        for (Class<?> owner = type;
+                owner != null && owner != ResourceHolderSynchronization.class;
+                owner = owner.getSuperclass()) {
+            if (Arrays.stream(owner.getDeclaredMethods())
+                    .anyMatch(method -> method.getName().equals("processResourceAfterCommit"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean overrides(Class<?> base, Class<?> type, String method, Class<?>... parameters) {
+        for (Class<?> owner = type; owner != null && owner != base; owner = owner.getSuperclass()) {
+            if (declares(owner, method, parameters)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean declares(Class<?> owner, String method, Class<?>... parameters) {
+        try {
+            return !owner.getDeclaredMethod(method, parameters).isBridge();
+        } catch (NoSuchMethodException none) {
+            return false;
+        }
+    }
+
+    private static Class<?> declaringClass(Class<?> type) {
+        try {
+            return type.getMethod(AFTER_COMPLETION, int.class).getDeclaringClass();
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(type + " is not a TransactionSynchronization", e);
+        }
+    }
+
+    /**
+     * Returns whether the bytecode of {@code afterCompletion} loads its parameter; true if the bytecode cannot be read.
+     */
+    private static boolean readsStatus(Class<?> owner) {
+        String file = owner.getName().substring(owner.getName().lastIndexOf('.') + 1) + ".class";
+        try (InputStream code = owner.getResourceAsStream(file)) {
+            if (code == null) {
+                return true;
+            }
+            StatusReadDetector detector = new StatusReadDetector();
+            new ClassReader(code).accept(detector, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            return detector.found;
+        } catch (IOException | IllegalArgumentException unreadable) {
+            LOG.debug(
+                    "Could not read the bytecode of a callback, so it is deferred until the outcome, type={}",
+                    owner,
+                    unreadable);
+            return true;
+        }
+    }
+
+    private static final class StatusReadDetector extends ClassVisitor {
+
+        private static final int STATUS = 1;
+        private boolean found;
+
+        StatusReadDetector() {
+            super(SpringAsmInfo.ASM_VERSION);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, String signature, String[] exceptions) {
+            if (!name.equals(AFTER_COMPLETION) || !descriptor.equals("(I)V")) {
+                return super.visitMethod(access, name, descriptor, signature, exceptions);
+            }
+            return new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
+                @Override
+                public void visitVarInsn(int opcode, int variable) {
+                    found |= opcode == Opcodes.ILOAD && variable == STATUS;
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
+
+/** The registered databases, each reached through one DataSource. Changes must be made by one thread at a time. */
+final class DatabaseEntries {
+
+    private final Databases databases;
+    private final List<DatabaseEntry> entries = new CopyOnWriteArrayList<>();
+    private final Set<DatabaseEntry> pending = new LinkedHashSet<>();
+
+    DatabaseEntries(Databases databases) {
+        this.databases = databases;
+    }
+
+    /** Returns a snapshot, standbys included. */
+    List<DatabaseEntry> all() {
+        return List.copyOf(entries);
+    }
+
+    /** Returns the members that have not been reached as a primary yet. The set is live. */
+    Set<DatabaseEntry> pending() {
+        return pending;
+    }
+
+    void add(DatabaseEntry entry) {
+        entries.add(entry);
+        databases.add(entry.database());
+    }
+
+    boolean contains(DatabaseEntry entry) {
+        return entries.contains(entry);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // DataSources are compared by identity, regardless of their equals method.
+    boolean isKnown(DataSource leaf) {
+        DataSource pool = DataSourceChain.unwrapPool(leaf);
+        return entries.stream()
+                .anyMatch(entry -> DataSourceChain.unwrapPool(entry.connections().applicationDataSource()) == pool);
+    }
+
+    /**
+     * Keeps one resource per database and role: a second DataSource for the same pair needs no phase-two connections of
+     * its own. Returns false if this member was removed as a duplicate.
+     */
+    boolean deduplicate(DatabaseEntry entry, ConnectionMetadata metadata) {
+        for (DatabaseEntry other : List.copyOf(entries)) {
+            if (other.database().equals(entry.database()) || !isCopyWithSameRole(other, metadata)) {
+                continue;
+            }
+            // The other member's metadata may predate a restart or a failover.
+            boolean running = other.database().refresh() && !other.database().isStandby();
+            boolean same = running
+                    && other.database()
+                            .metadata()
+                            .filter(otherMetadata -> otherMetadata.database().equals(metadata.database()))
+                            .isPresent();
+            if (other.connections().isApplicationPoolClosed() && (same || !running)) {
+                remove(other);
+            } else if (same) {
+                remove(entry);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isCopyWithSameRole(DatabaseEntry other, ConnectionMetadata metadata) {
+        return other.database()
+                .metadata()
+                .filter(otherMetadata -> otherMetadata.database().sharesOriginWith(metadata.database()))
+                .filter(otherMetadata -> otherMetadata.role().equals(metadata.role()))
+                .isPresent();
+    }
+
+    void remove(DatabaseEntry entry) {
+        entries.remove(entry);
+        pending.remove(entry);
+        databases.remove(entry.database());
+        entry.connections().close();
+    }
+}

@@ -1,0 +1,12 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+
+/** One database, reached through one DataSource. */
+public record DatabaseEntry(PhaseTwoPool connections, ParticipatingDatabase database, DatabaseChecker checker) {
+
+    public String source() {
+        return database.source();
+    }
+}

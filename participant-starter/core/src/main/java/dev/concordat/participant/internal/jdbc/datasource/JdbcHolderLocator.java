@@ -1,0 +1,106 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.web.Callbacks;
+import dev.concordat.participant.internal.web.HolderLocator;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the instance that holds a local transaction open. The database sessions reveal the instance's name, and the
+ * coordinators return its URL.
+ */
+public final class JdbcHolderLocator implements HolderLocator {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcHolderLocator.class);
+    private static final Duration BUDGET = Duration.ofSeconds(5);
+    private static final int MAX_CACHED = 1_000;
+    private static final Duration CACHE_TTL = Duration.ofSeconds(10);
+
+    private final ParticipantName participant;
+    private final PrepareMode prepare;
+    private final Supplier<@Nullable DataSourceRegistry> dataSources;
+    private final Supplier<CoordinatorClient> coordinators;
+    private final ExpiringCache<String, Holder> cache = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
+
+    public JdbcHolderLocator(
+            ParticipantName participant,
+            PrepareMode prepare,
+            Supplier<@Nullable DataSourceRegistry> dataSources,
+            Supplier<CoordinatorClient> coordinators) {
+        this.participant = participant;
+        this.prepare = prepare;
+        this.dataSources = dataSources;
+        this.coordinators = coordinators;
+    }
+
+    private List<DatabaseEntry> entries() {
+        DataSourceRegistry registry = dataSources.get();
+        return registry == null ? List.of() : registry.entries();
+    }
+
+    @Override
+    public boolean mayHold() {
+        return prepare == PrepareMode.ON_REQUEST;
+    }
+
+    @Override
+    public boolean isHeldLocally(TransactionId transaction) {
+        return entries().stream()
+                .anyMatch(entry -> entry.database().resource().held().holds(transaction));
+    }
+
+    @Override
+    public Optional<Holder> findRemoteHolder(TransactionId transaction) {
+        for (DatabaseEntry entry : entries()) {
+            Optional<String> sessionMark = entry.database().resource().findRemoteHolder(transaction);
+            if (sessionMark.isPresent()) {
+                return Optional.of(holder(sessionMark.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** {@code sessionMark} is an instance name, truncated to fit into the name of a database session. */
+    private Holder holder(String sessionMark) {
+        return cache.get(sessionMark).orElseGet(() -> lookUp(sessionMark));
+    }
+
+    @Override
+    public void markReachable(Holder holder) {
+        cache.put(HeldTransactions.sessionMark(holder.instance()), holder);
+    }
+
+    private Holder lookUp(String sessionMark) {
+        return coordinators.get().instances(participant, BUDGET).entrySet().stream()
+                .filter(instance -> HeldTransactions.isSessionMarkOf(sessionMark, instance.getKey()))
+                .findFirst()
+                .map(instance -> new Holder(instance.getKey(), baseUrl(instance.getValue())))
+                .orElseGet(() -> new Holder(sessionMark, null));
+    }
+
+    /** Returns the application's base URL, without the callback path. */
+    private static @Nullable URI baseUrl(String url) {
+        if (url.isEmpty()) {
+            return null;
+        }
+        try {
+            return URI.create(
+                    url.endsWith(Callbacks.PATH) ? url.substring(0, url.length() - Callbacks.PATH.length()) : url);
+        } catch (IllegalArgumentException e) {
+            LOG.warn("The registered URL of another instance is malformed, url={}", url);
+            return null;
+        }
+    }
+}

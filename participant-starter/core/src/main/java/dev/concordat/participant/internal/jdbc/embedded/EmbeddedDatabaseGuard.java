@@ -1,0 +1,88 @@
+package dev.concordat.participant.internal.jdbc.embedded;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+
+/**
+ * Wraps connections so that they reject statements while the thread is in a global transaction. Dynamic proxies
+ * suffice, because embedded databases are meant for tests. Thread-safe.
+ */
+final class EmbeddedDatabaseGuard {
+
+    private final String dataSource;
+
+    EmbeddedDatabaseGuard(String dataSource) {
+        this.dataSource = dataSource;
+    }
+
+    Connection wrap(Connection connection) {
+        return (Connection) proxy(new Class<?>[] {ConnectionProxy.class}, (self, method, arguments) -> {
+            if (method.getName().equals("getTargetConnection")) {
+                return connection;
+            }
+            Object result = call(self, connection, method, arguments);
+            return result instanceof Statement statement
+                    ? wrap((Connection) self, statement, method.getReturnType())
+                    : result;
+        });
+    }
+
+    /** Rejects a statement's execution rather than its creation, which may precede the transaction. */
+    private Object wrap(Connection owner, Statement statement, Class<?> type) {
+        return proxy(new Class<?>[] {type}, (self, method, arguments) -> {
+            if (method.getName().equals("getConnection")) {
+                return owner;
+            }
+            if (method.getName().startsWith("execute") || method.getName().equals("addBatch")) {
+                check(method.getName().equals("executeQuery"));
+            }
+            return call(self, statement, method, arguments);
+        });
+    }
+
+    private static Object proxy(Class<?>[] types, InvocationHandler handler) {
+        return Proxy.newProxyInstance(EmbeddedDatabaseGuard.class.getClassLoader(), types, handler);
+    }
+
+    /** Invokes the target's method, except that a proxy equals only itself. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object call(Object self, Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (method.getName().equals("equals") && arguments != null && arguments.length == 1) {
+            return self == arguments[0];
+        }
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    /** Also marks the transaction rollback-only, because the application may swallow the exception. */
+    private void check(boolean isQuery) {
+        BranchScope.current().ifPresent(scope -> {
+            if (scope.isReadOnly()) {
+                if (isQuery) {
+                    return;
+                }
+                throw Guards.WRITES.rejectWrite(scope, "a statement tried to write to an embedded database", null);
+            }
+            String reason = "the DataSource '" + dataSource
+                    + "' is an embedded in-memory database, which cannot participate in global"
+                    + " transactions and would keep its writes after an abort. Use PostgreSQL, MySQL or MariaDB"
+                    + " wherever global transactions run, including tests, or give up atomicity"
+                    + " for it with concordat.participant.excluded-data-sources=" + dataSource;
+            scope.branches().setRollbackOnly("branch-refused", reason);
+            throw new BranchRefusedException(scope.transaction(), reason, null);
+        });
+    }
+}

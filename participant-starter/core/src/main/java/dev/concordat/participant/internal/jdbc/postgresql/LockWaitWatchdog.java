@@ -1,0 +1,182 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watchdog that cancels a branch's statement if it exceeds the lock timeout, or waits for a lock of a prepared branch
+ * of the same transaction, which no deadlock detection sees. The timeout is enforced from outside because a session
+ * setting would cost a round trip, be undone by a rollback to a savepoint, and stay on the pooled connection. A single
+ * thread runs only while branches are active, and queries the server only about slow statements. Thread-safe.
+ */
+final class LockWaitWatchdog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LockWaitWatchdog.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration SLOW_THRESHOLD = Duration.ofMillis(250);
+    private static final int IDLE_TICKS = 100;
+
+    private final LockInspector inspector;
+    private final Runnable onTick;
+    private final Set<StatementWait> branches;
+    private final ThreadFactory threads;
+    private volatile boolean running;
+    private volatile @Nullable WaitReports reports;
+    private boolean failureLogged;
+
+    /** {@code onTick} runs on the watchdog thread at each tick, and must not block. */
+    LockWaitWatchdog(LockInspector inspector, Runnable onTick) {
+        this(inspector, onTick, ConcurrentHashMap.newKeySet(), task -> new Thread(task, "concordat-branch-watch"));
+    }
+
+    LockWaitWatchdog(LockInspector inspector, Runnable onTick, Set<StatementWait> branches, ThreadFactory threads) {
+        this.inspector = inspector;
+        this.onTick = onTick;
+        this.branches = branches;
+        this.threads = threads;
+    }
+
+    /** Reports waits for deadlock detection from now on. Only the first call for a server process has an effect. */
+    void reportTo(WaitReporter reporter, DatabaseIdentity database) {
+        WaitReports current = reports;
+        if (current == null || !current.database().equals(database)) {
+            reports = new WaitReports(reporter.open(), database, inspector, this::cancelQuietly);
+        }
+    }
+
+    void add(StatementWait branch) {
+        branches.add(branch);
+        if (!running) {
+            start();
+        }
+    }
+
+    void remove(StatementWait branch) {
+        branches.remove(branch);
+    }
+
+    private synchronized void start() {
+        if (!running) {
+            running = true;
+            Thread thread = threads.newThread(this::watch);
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private void watch() {
+        int idle = 0;
+        while (idle < IDLE_TICKS || !stopIfIdle()) {
+            LockSupport.parkNanos(TICK.toNanos());
+            idle = branches.isEmpty() ? idle + 1 : 0;
+            try {
+                checkWaits();
+                onTick.run();
+                failureLogged = false;
+            } catch (Throwable e) {
+                // Survive any failure: without the watchdog, branches would wait forever.
+                logFailureOnce(e);
+            }
+        }
+    }
+
+    private void logFailureOnce(Throwable e) {
+        if (!failureLogged) {
+            LOG.warn("Could not check the lock waits of branches, retrying", e);
+        }
+        failureLogged = true;
+    }
+
+    /** Marks the watchdog as stopped if no branch is active; returns whether the calling thread may exit. */
+    synchronized boolean stopIfIdle() {
+        // The order matters: a branch that is added concurrently either restarts the watchdog or is seen here.
+        running = false;
+        if (!branches.isEmpty()) {
+            running = true;
+        }
+        return !running;
+    }
+
+    private void checkWaits() throws SQLException {
+        WaitReports currentReports = reports;
+        boolean isReporting = currentReports != null && currentReports.isReady();
+        List<SlowStatement> slow = branches.stream()
+                .map(branch -> new SlowStatement(branch, branch.stamp()))
+                .filter(statement -> statement.branch().isSlow(SLOW_THRESHOLD))
+                .toList();
+        List<LockInspector.Wait> waits = slow.isEmpty()
+                ? List.of()
+                : inspector.waits(
+                        slow.stream().map(statement -> statement.branch().backend()).toList());
+        for (SlowStatement statement : slow) {
+            evaluate(statement, waits);
+        }
+        if (currentReports != null && isReporting) {
+            currentReports.send(
+                    slow,
+                    waits,
+                    branches.stream().filter(branch -> branch.isOlderThan(SLOW_THRESHOLD)).toList());
+        }
+    }
+
+    private void cancelQuietly(SlowStatement statement, StatementWait.CancelReason reason) {
+        try {
+            cancel(statement, reason);
+        } catch (SQLException e) {
+            LOG.warn(
+                    "Could not cancel the statement of a deadlock's victim, transaction={}",
+                    statement.branch().key().transaction(),
+                    e);
+        }
+    }
+
+    /** A statement that has run for a while, with the stamp that identifies it. */
+    record SlowStatement(StatementWait branch, long stamp) {}
+
+    private void evaluate(SlowStatement statement, List<LockInspector.Wait> waits) throws SQLException {
+        for (LockInspector.Wait wait : waits) {
+            if (wait.backend() == statement.branch().backend()) {
+                StatementWait.CancelReason reason = cancelReason(statement.branch(), wait);
+                if (reason != null) {
+                    cancel(statement, reason);
+                    return;
+                }
+            }
+        }
+    }
+
+    private static StatementWait.@Nullable CancelReason cancelReason(StatementWait branch, LockInspector.Wait wait) {
+        Optional<BranchKey> holder = Optional.ofNullable(wait.holder()).flatMap(Gid::branchOf);
+        if (holder.isPresent() && holder.get().transaction().equals(branch.key().transaction())) {
+            return new StatementWait.CancelReason.OwnBranch(holder.get(), wait.lockDescription());
+        }
+        Duration lockTimeout = branch.lockTimeout();
+        boolean timedOut =
+                wait.waited().isZero() ? branch.isSlow(lockTimeout) : wait.waited().compareTo(lockTimeout) >= 0;
+        return !lockTimeout.isZero() && timedOut ? new StatementWait.CancelReason.TimedOut(lockTimeout, wait.lockDescription(), wait.holder()) : null;
+    }
+
+    private void cancel(SlowStatement statement, StatementWait.CancelReason reason) throws SQLException {
+        LOG.warn(
+                "Canceling a statement that is blocked on a lock, transaction={}, branch={}, reason={}",
+                statement.branch().key().transaction(),
+                statement.branch().key().branch(),
+                reason);
+        if (!statement.branch().cancel(reason, statement.stamp())) {
+            inspector.cancel(statement.branch().backend());
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Finds the database's functions and views that may send a notification, directly or through the objects that they use.
+ * The check is textual, so SQL that a function builds at run time is not detected. Thread-safe.
+ */
+final class NotifySources {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NotifySources.class);
+    private static final String BEFORE = "(?<![\\p{L}\\p{N}_])(?:";
+    private static final String AFTER = ")(?![\\p{L}\\p{N}_])";
+
+    /** The functions that notify, or run SQL from a string, which a parse tree does not show. */
+    private static final String CALLS = "pg_notify|query_to_xml|query_to_xml_and_xmlschema";
+
+    /**
+     * Also matches the NOTIFY command in a body, including dynamic SQL and dollar quotes, but not a qualified column.
+     */
+    private static final Pattern IN_FUNCTION = Pattern.compile(BEFORE + CALLS + "|(?<!\\.)notify" + AFTER);
+
+    /** A view cannot contain commands, so only function calls match. */
+    private static final Pattern IN_VIEW = Pattern.compile(BEFORE + CALLS + AFTER);
+
+    private static final long CACHE_TTL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /**
+     * For views and SQL-standard function bodies, the text is the names of the functions and relations in the stored parse
+     * tree. {@code pg_get_viewdef} and {@code pg_get_functiondef} would lock those relations, and so wait behind any
+     * TRUNCATE, ALTER TABLE or REFRESH. Triggers are left out: they fire on writes, which are prepared in any case.
+     */
+    private static final String DEFINITIONS = """
+            select lower(o.name) as name, o.view,
+                   lower(concat_ws(' ', o.source, (
+                     select string_agg(distinct case used[1] when 'funcid' then used[2]::oid::regproc::text
+                                                else used[2]::oid::regclass::text end, ' ')
+                       from regexp_matches(o.tree::text, '(funcid|relid) ([0-9]+)', 'g') as used))) as text
+              from (select p.proname, p.pronamespace, p.prosrc, p.prosqlbody, false
+                      from pg_catalog.pg_proc p
+                      join pg_catalog.pg_language l on l.oid = p.prolang
+                     where p.prokind in ('f', 'p') and p.prorettype <> 'pg_catalog.trigger'::regtype
+                       and l.lanname not in ('c', 'internal')
+                    union all
+                    select c.relname, c.relnamespace, '', r.ev_action, true
+                      from pg_catalog.pg_class c
+                      join pg_catalog.pg_rewrite r on r.ev_class = c.oid and r.ev_type = '1'
+                   ) as o (name, namespace, source, tree, view)
+              join pg_catalog.pg_namespace n on n.oid = o.namespace
+             where n.nspname not in ('pg_catalog', 'information_schema')
+            """;
+
+    private final JdbcTemplate jdbc;
+    private final LongSupplier nanoClock;
+    private final Executor background;
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final AtomicReference<@Nullable CachedNames> cache = new AtomicReference<>();
+
+    /** A catalog object's name and text, in lower case. Several functions may share a name. */
+    record Definition(String name, String text, boolean view) {
+
+        boolean notifies() {
+            return (view ? IN_VIEW : IN_FUNCTION).matcher(text).find();
+        }
+    }
+
+    private record CachedNames(@Nullable Pattern names, long loadedAt) {}
+
+    /** {@code nanoClock} is a monotonic clock, used to reload the catalog periodically. */
+    NotifySources(DataSource phaseTwo, LongSupplier nanoClock) {
+        this(phaseTwo, nanoClock, task -> {
+            Thread thread = new Thread(task, "concordat-notifiers");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    NotifySources(DataSource phaseTwo, LongSupplier nanoClock, Executor background) {
+        this.background = background;
+        this.nanoClock = nanoClock;
+        this.jdbc = new JdbcTemplate(phaseTwo);
+    }
+
+    boolean areMentionedIn(String sql) {
+        Pattern names = names();
+        return names != null && names.matcher(sql).find();
+    }
+
+    private @Nullable Pattern names() {
+        CachedNames cached = cache.get();
+        if (cached == null) {
+            cached = read();
+            cache.set(cached);
+        }
+        return cached.names();
+    }
+
+    /** Reads the catalog again in the background if the list is stale. Never blocks: the caller enforces lock timeouts. */
+    void refresh() {
+        CachedNames cached = cache.get();
+        if (cached != null && nanoClock.getAsLong() - cached.loadedAt() > CACHE_TTL_NANOS && refreshing.compareAndSet(false, true)) {
+            background.execute(() -> replace(cached));
+        }
+    }
+
+    private void replace(CachedNames stale) {
+        try {
+            cache.set(read());
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "Could not list the functions and views that notify, keeping the last list, problem={}",
+                    e.toString());
+            cache.set(new CachedNames(stale.names(), nanoClock.getAsLong()));
+        } finally {
+            refreshing.set(false);
+        }
+    }
+
+    private CachedNames read() {
+        List<Definition> definitions = jdbc.query(
+                DEFINITIONS,
+                (row, number) ->
+                        new Definition(row.getString("name"), String.valueOf(row.getString("text")), row.getBoolean("view")));
+        return new CachedNames(pattern(closure(definitions)), nanoClock.getAsLong());
+    }
+
+    private static @Nullable Pattern pattern(Set<String> names) {
+        return names.isEmpty()
+                ? null
+                : Pattern.compile(
+                        names.stream().sorted().map(Pattern::quote).collect(Collectors.joining("|", BEFORE, AFTER)),
+                        Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+    }
+
+    /** Returns the objects whose text notifies and, transitively, the objects that mention them. */
+    static Set<String> closure(List<Definition> definitions) {
+        Set<String> names = new HashSet<>();
+        Predicate<Definition> matches = Definition::notifies;
+        while (true) {
+            Set<String> next = definitions.stream()
+                    .filter(definition -> !names.contains(definition.name()))
+                    .filter(matches)
+                    .map(Definition::name)
+                    .collect(Collectors.toSet());
+            Pattern mentioned = pattern(next);
+            if (mentioned == null) {
+                return Set.copyOf(names);
+            }
+            names.addAll(next);
+            matches = definition -> mentioned.matcher(definition.text()).find();
+        }
+    }
+}

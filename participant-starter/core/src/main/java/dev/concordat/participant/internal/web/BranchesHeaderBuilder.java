@@ -1,0 +1,151 @@
+package dev.concordat.participant.internal.web;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the branch list header of one response: the votes or, for an error response, the result of rolling back the
+ * call's work. The header is computed once, after which no more work can join the transaction in this call.
+ * Thread-safe.
+ */
+final class BranchesHeaderBuilder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BranchesHeaderBuilder.class);
+    private static final int FIRST_ERROR = 400;
+    private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
+
+    private final BranchScope scope;
+    private final Withdrawal withdrawal;
+    private final boolean redirectsReported;
+    private boolean async;
+    private boolean contextPropagated;
+    private @Nullable BranchesHeader computedHeader;
+
+    BranchesHeaderBuilder(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported) {
+        this.scope = scope;
+        this.withdrawal = withdrawal;
+        this.redirectsReported = redirectsReported;
+    }
+
+    /** Records that the request continues asynchronously after the handler returns. */
+    synchronized void markAsync() {
+        async = true;
+    }
+
+    /** Records that the asynchronous work has the transaction context, so its branches are in the registry. */
+    synchronized void markContextPropagated() {
+        contextPropagated = true;
+    }
+
+    /**
+     * Returns whether a redirect must not be sent, because the caller's client may follow it automatically and lose the
+     * header.
+     */
+    boolean mustNotRedirect(int status) {
+        if (redirectsReported || !REDIRECT_STATUSES.contains(status)) {
+            return false;
+        }
+        // Wait outside the lock, which the awaited tasks may need.
+        scope.awaitTasks();
+        return hasVotesToLose();
+    }
+
+    private synchronized boolean hasVotesToLose() {
+        refuseUntrackedAsyncWork();
+        return computedHeader == null
+                && (scope.branches().rollbackOnly().isPresent()
+                        || scope.branches().report().branches().stream()
+                                .anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
+    }
+
+    /**
+     * Returns the header for a response with this status; {@code problem} describes an error during the request, if
+     * known.
+     */
+    BranchesHeader header(boolean failed, int status, @Nullable String problem) {
+        scope.awaitTasks();
+        return computeHeader(failed, status, problem);
+    }
+
+    private synchronized BranchesHeader computeHeader(boolean failed, int status, @Nullable String problem) {
+        BranchesHeader header = computedHeader;
+        if (header == null) {
+            header = scope.clusterCheck().addClusterIds(failed || status >= FIRST_ERROR ? failure() : success(problem));
+            computedHeader = header;
+        }
+        return header;
+    }
+
+    private BranchesHeader success(@Nullable String problem) {
+        BranchRegistry registry = scope.branches();
+        refuseUntrackedAsyncWork();
+        if (problem != null) {
+            registry.recordProblem(problem);
+        }
+        registry.seal();
+        scope.endEnlistments(registry.rollbackOnly().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        return registry.report();
+    }
+
+    private void refuseUntrackedAsyncWork() {
+        if (!async || contextPropagated || scope.wasPropagated() || scope.wasUsed()) {
+            return;
+        }
+        if (scope.isReadOnly()) {
+            scope.branches()
+                    .setGlobalRollbackOnly(
+                            new AbortCause(
+                                    AbortHeader.UNLISTED_HOST,
+                                    "the handler responded from a thread without the transaction context, where writes cannot"
+                                            + " be detected. Propagate the context there (@Async and Boot's executors do), or return a Callable"));
+            return;
+        }
+        scope.branches()
+                .setRollbackOnly(
+                        "unseen-work",
+                        "the handler responded from another thread, and nothing that was done there joined the"
+                                + " transaction. Propagate the context (@Async and Boot's executors do,"
+                                + " CompletableFuture.supplyAsync without an executor does not), or return a Callable."
+                                + " Excluding the host at the caller gives up atomicity for everything that it writes");
+    }
+
+    private BranchesHeader failure() {
+        BranchRegistry registry = scope.branches();
+        registry.seal();
+        scope.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        List<BranchId> prepared = registry.preparedBranches();
+        if (prepared.isEmpty()) {
+            return registry.reportFailure(List.of());
+        }
+        Set<BranchKey> withdrawn =
+                withdrawal.withdraw(prepared.stream().map(this::key).toList());
+        List<BranchId> rolledBack =
+                prepared.stream().filter(branch -> withdrawn.contains(key(branch))).toList();
+        if (rolledBack.size() < prepared.size()) {
+            LOG.warn(
+                    "Could not roll back the branches of a failed call immediately, so"
+                            + " they wait for the outcome, transaction={}, branches={}",
+                    scope.transaction(),
+                    prepared.stream()
+                            .filter(branch -> !rolledBack.contains(branch))
+                            .toList());
+        }
+        return registry.reportFailure(rolledBack);
+    }
+
+    private BranchKey key(BranchId branch) {
+        return scope.key(branch);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.concordat.participant.internal.web;
+
+import dev.concordat.protocol.TransactionId;
+import java.net.URI;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the instance of this participant that holds a global transaction's local transaction open. */
+public interface HolderLocator {
+
+    /** For an instance that holds no transactions and knows no other instances. */
+    HolderLocator NONE = new HolderLocator() {
+        @Override
+        public boolean mayHold() {
+            return false;
+        }
+
+        @Override
+        public boolean isHeldLocally(TransactionId transaction) {
+            return false;
+        }
+
+        @Override
+        public Optional<Holder> findRemoteHolder(TransactionId transaction) {
+            return Optional.empty();
+        }
+    };
+
+    /**
+     * Another instance of this participant.
+     *
+     * @param base the URL of its application, without a trailing slash; null if unknown
+     */
+    record Holder(String instance, @Nullable URI base) {}
+
+    /** Returns whether this participant keeps local transactions open even if the caller did not request it. */
+    boolean mayHold();
+
+    /** Returns whether this instance holds the transaction. */
+    boolean isHeldLocally(TransactionId transaction);
+
+    /**
+     * Returns the other instance that holds the transaction, if any. Queries the databases, because the transaction may
+     * have just begun.
+     */
+    Optional<Holder> findRemoteHolder(TransactionId transaction);
+
+    /** Records that the holder responded at its URL. */
+    default void markReachable(Holder holder) {}
+}

@@ -1,0 +1,78 @@
+package dev.concordat.participant.internal.branch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.initiator.CompletionPlan;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a branch left prepared by a nested call gets a decision, although the initiator knows no branch. */
+class OmittedBranchesTest {
+
+    private final BranchRegistry initiator = BranchRegistry.ofInitiator(new ParticipantName("shop"), true);
+    private final BranchId call = initiator.openCall();
+    private final BranchRegistry callee = BranchRegistry.ofCall(call, new ParticipantName("stock"));
+
+    private static BranchesHeader sent(BranchesHeader header) {
+        return BranchesHeader.parse(header.formatCompact());
+    }
+
+    private void nestedCallFailsAndLeavesABranch() {
+        BranchId nested = callee.openCall();
+        callee.recordErrorResponse(
+                nested,
+                new BranchesHeader(List.of(Entry.refused(nested.child(1), new ParticipantName("ledger"), null))));
+    }
+
+    @Test
+    void calleeThatSwallowsTheFailureStillCausesAnAbort() {
+        nestedCallFailsAndLeavesABranch();
+
+        initiator.recordResponse(call, sent(callee.report()));
+
+        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void anInitiatorThatFailsAfterwardsSendsItsAbort() {
+        nestedCallFailsAndLeavesABranch();
+        initiator.recordResponse(call, sent(callee.report()));
+
+        initiator.setRollbackOnly("requested", "failed");
+
+        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.Abort.class);
+    }
+
+    @Test
+    void aCalleeThatLostAResponseAndFailsCausesAnAbort() {
+        callee.recordLostCall(callee.openCall(), null, "no response");
+
+        initiator.recordErrorResponse(call, sent(callee.reportFailure(List.of())));
+
+        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void aToleratedLostCallCausesAnAbortWhenThereIsNothingToCommit() {
+        initiator.recordLostCall(call, null, "no response");
+
+        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void theNoticeIsInNoCommit() {
+        nestedCallFailsAndLeavesABranch();
+        callee.recordVote(callee.openLocal(), Vote.PREPARED);
+
+        initiator.recordResponse(call, sent(callee.report()));
+
+        assertThat(initiator.completionIntent())
+                .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "stock", "prepared", null))));
+    }
+}

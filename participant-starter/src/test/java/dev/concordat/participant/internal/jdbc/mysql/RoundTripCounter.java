@@ -1,0 +1,74 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.verification.support.Database;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A loopback proxy that counts round trips: one begins whenever the client sends after the server has. */
+final class RoundTripCounter implements AutoCloseable {
+
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final AtomicInteger trips = new AtomicInteger();
+    private final int target;
+
+    RoundTripCounter(int target) throws IOException {
+        this.target = target;
+        start(this::accept);
+    }
+
+    Database before(Database database) {
+        String url = database.url().replaceFirst("//[^/]+/", "//127.0.0.1:" + listener.getLocalPort() + "/");
+        return new Database(database.name(), url, database.user(), database.password());
+    }
+
+    int during(Runnable work) {
+        int before = trips.get();
+        work.run();
+        return trips.get() - before;
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
+                AtomicBoolean responded = new AtomicBoolean();
+                start(() -> pump(client, server, () -> trips.addAndGet(responded.getAndSet(false) ? 1 : 0)));
+                start(() -> pump(server, client, () -> responded.set(true)));
+            }
+        } catch (IOException closed) {
+            // The test is over.
+        }
+    }
+
+    private static void pump(Socket from, Socket to, Runnable onData) {
+        try (from;
+                to) {
+            to.setTcpNoDelay(true);
+            byte[] chunk = new byte[8_192];
+            for (int read = from.getInputStream().read(chunk);
+                    read >= 0;
+                    read = from.getInputStream().read(chunk)) {
+                onData.run();
+                to.getOutputStream().write(chunk, 0, read);
+            }
+        } catch (IOException closed) {
+            // One side has disconnected.
+        }
+    }
+
+    private static void start(Runnable work) {
+        Thread thread = new Thread(work, "trip-counter");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+}

@@ -1,0 +1,155 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.BranchSettings;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.verification.support.Database;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** One instance of a service on a database with the fence and a table {@code note}, without an application context. */
+final class XaFixture implements AutoCloseable {
+
+    static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
+
+    final Database database;
+    final HikariDataSource pool;
+    final HikariDataSource phaseTwo;
+    final JdbcResource resource;
+    final BranchEnlistment enlistment;
+    final DataSource dataSource;
+    final JdbcTemplate jdbc;
+    final TransactionTemplate local;
+
+    /** Connections that the starter does not see. */
+    final JdbcTemplate plain;
+
+    XaFixture(Database database) {
+        this(database, database, OWNER, "i-1");
+    }
+
+    /** The application's pool connects to {@code application}, which is the same database by another route. */
+    XaFixture(Database database, Database application, Gid.Owner owner, String instance) {
+        this.database = database;
+        this.pool = pool(application);
+        this.phaseTwo = pool(database);
+        this.plain = new JdbcTemplate(phaseTwo);
+        try {
+            new FenceSchema(phaseTwo).ensure();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+        plain.execute("create table if not exists note (text varchar(64) primary key, n int not null default 0)");
+        DeferredCallbacks callbacks = new DeferredCallbacks();
+        Databases databases = new Databases(new ConnectionMetadataCache());
+        ParticipatingDatabase participating = ParticipatingDatabase.create(
+                "bank",
+                phaseTwo,
+                databases.metadataCache(),
+                connections -> new JdbcResource(
+                        connections,
+                        owner,
+                        new JdbcFenceJournal(connections, owner, Duration.ofMillis(200)),
+                        callbacks,
+                        new HeldTransactions(instance, 2, callbacks),
+                        new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO))),
+                transaction -> null);
+        databases.add(participating);
+        this.resource = participating.resource();
+        BranchSettings settings = new BranchSettings(owner, Duration.ofSeconds(1), false);
+        this.enlistment = new BranchEnlistment(() -> settings, () -> databases, () -> callbacks);
+        this.dataSource = new EnlistingDataSource(pool, enlistment);
+        this.jdbc = new JdbcTemplate(dataSource);
+        this.local = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+    }
+
+    static HikariDataSource pool(Database database) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMaximumPoolSize(4);
+        pool.setMinimumIdle(0);
+        return pool;
+    }
+
+    /** Runs a call of the key's transaction under the key's branch id, and returns the branches that it prepared. */
+    static List<BranchKey> call(BranchKey key, PrepareMode mode, Runnable work) {
+        BranchRegistry registry = BranchRegistry.ofCall(key.branch(), OWNER.participant());
+        BranchScope scope = new BranchScope(key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, mode);
+        BranchScope.Binding binding = scope.bind();
+        HeldEnlistment.Outcome outcome = HeldEnlistment.Outcome.UNDONE;
+        try {
+            work.run();
+            outcome = HeldEnlistment.Outcome.KEPT;
+        } finally {
+            binding.close();
+            scope.endEnlistments(outcome);
+        }
+        return registry.preparedBranches().stream().map(key::withBranch).toList();
+    }
+
+    /** Runs a call with one local transaction. */
+    List<BranchKey> branch(BranchKey key, Runnable work) {
+        return call(key, PrepareMode.ON_RETURN, () -> local.executeWithoutResult(status -> work.run()));
+    }
+
+    /** Prepares a branch of a new transaction that inserts this note. */
+    BranchKey prepare(String text) {
+        return branch(PooledService.newKey("1"), () -> write(text)).get(0);
+    }
+
+    void write(String text) {
+        jdbc.update("insert into note (text) values (?)", text);
+    }
+
+    Object send(Order order, BranchKey key) {
+        return resource.carryOut(order, key).result();
+    }
+
+    List<BranchKey> inDoubt() {
+        return resource.inDoubt().stream().map(found -> found.branch()).toList();
+    }
+
+    List<String> notes() {
+        return plain.query("select text from note order by text", (row, number) -> row.getString(1));
+    }
+
+    /** Rolls back what is prepared, and empties the tables. */
+    void clear() {
+        inDoubt().forEach(key -> send(Order.ABORT, key));
+        plain.execute("delete from note");
+        plain.execute("delete from concordat_fence");
+    }
+
+    @Override
+    public void close() {
+        resource.held().close();
+        pool.close();
+        phaseTwo.close();
+    }
+}

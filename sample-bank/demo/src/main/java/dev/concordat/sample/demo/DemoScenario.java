@@ -1,0 +1,163 @@
+package dev.concordat.sample.demo;
+
+import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.EffectAudit;
+import dev.concordat.verification.stack.Findings;
+import dev.concordat.verification.stack.Load;
+import dev.concordat.verification.stack.ReplyCount;
+import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.support.JavaProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** The demo scenario: runs the transfers, kills the leading coordinator and then a bank, and audits the databases. */
+final class DemoScenario {
+
+    private static final int DRAIN_SECONDS = 60;
+    private static final int LEADER_SECONDS = 30;
+
+    private final Stack stack;
+    private final DemoSettings settings;
+    private final Terminal terminal;
+    private final Load load;
+
+    DemoScenario(Stack stack, DemoSettings settings, Terminal terminal) {
+        this.stack = stack;
+        this.settings = settings;
+        this.terminal = terminal;
+        this.load = new Load(stack.transfer().url(), System.nanoTime());
+    }
+
+    /** Runs the scenario and returns whether the audit is clean. */
+    boolean run() {
+        terminal.heading("%,d transfers from %d clients".formatted(settings.transfers(), settings.clients()));
+        Stopwatch watch = new Stopwatch();
+        CompletableFuture<Void> clients = CompletableFuture.runAsync(
+                () -> load.run(settings.transfers(), settings.clients()),
+                task -> Thread.ofPlatform().name("load").start(task));
+        ProgressLine progress = new ProgressLine(terminal, load.counts(), settings.transfers());
+        progress.start();
+        CompletableFuture<Void> leaderRestart = after(0.1, clients, this::killLeader);
+        // Wait for the leader's restart first: two concurrent restarts would compete for the CPU and both look slow.
+        after(0.4, clients, () -> leaderRestart).join();
+        CompletableFuture<Void> bankRestart = after(0.4, clients, this::killBank);
+        CompletableFuture.allOf(clients, leaderRestart, bankRestart).join();
+        progress.stop();
+        terminal.line("all settled in " + watch.lap());
+        return audit();
+    }
+
+    private CompletableFuture<Void> killLeader() {
+        Cluster cluster = new Cluster(stack.coordinators());
+        List<JavaProcess> found = new ArrayList<>();
+        waitFor(LEADER_SECONDS, () -> cluster.leader().map(found::add).isPresent());
+        if (found.isEmpty()) {
+            throw new IllegalStateException("no coordinator reports a leader; see " + stack.logs());
+        }
+        return killAndRestart(found.getFirst(), "the leading coordinator");
+    }
+
+    private CompletableFuture<Void> killBank() {
+        return killAndRestart(stack.bankB(), "a bank");
+    }
+
+    /** Kills the process immediately and restarts it in the background, while the load and the scenario continue. */
+    private CompletableFuture<Void> killAndRestart(JavaProcess victim, String role) {
+        Stopwatch watch = new Stopwatch();
+        victim.kill();
+        terminal.line("%s  %s, %s".formatted(terminal.red("kill -9"), victim.name(), role));
+        return CompletableFuture.runAsync(
+                () -> {
+                    victim.start();
+                    victim.awaitReady();
+                    terminal.line("%s  %s is back %s"
+                            .formatted(
+                                    terminal.green("started"), victim.name(), terminal.dim("after " + watch.lap())));
+                },
+                task -> Thread.ofPlatform().name("restart").start(task));
+    }
+
+    /** Runs the action once the given share of the transfers is settled. */
+    private CompletableFuture<Void> after(
+            double share, CompletableFuture<Void> clients, Supplier<CompletableFuture<Void>> action) {
+        long threshold = Math.round(settings.transfers() * share);
+        waitFor(Integer.MAX_VALUE, () -> clients.isDone() || load.counts().settled() >= threshold);
+        return action.get();
+    }
+
+    private boolean audit() {
+        terminal.heading("Audit, read from the databases themselves");
+        boolean drained = waitFor(DRAIN_SECONDS, () -> stack.ledgers().prepared().isEmpty());
+        Findings found = stack.ledgers().audit();
+        ReplyCount counts = load.counts();
+        Set<String> lost = new TreeSet<>(counts.acknowledged());
+        lost.removeAll(found.recorded());
+        Set<String> unacknowledged = new TreeSet<>(found.recorded());
+        unacknowledged.removeAll(counts.acknowledged());
+        check("money before", euros(found.initialCents()), true);
+        check("money after", euros(found.totalCents()), found.totalCents() == found.initialCents());
+        check("prepared transactions left", "" + found.prepared().size(), drained);
+        check(
+                "transfers acknowledged",
+                "%,d".formatted(counts.done()),
+                counts.unsettled().isEmpty());
+        check("of these not in the ledger", "" + lost.size(), lost.isEmpty());
+        check("in the ledger, not acknowledged", "" + unacknowledged.size(), unacknowledged.isEmpty());
+        check(
+                "partially applied transfers",
+                "" + found.unbalanced().size(),
+                found.unbalanced().isEmpty());
+        check(
+                "balances differing from the ledger",
+                "" + found.wrongBalances().size(),
+                found.wrongBalances().isEmpty());
+        List<String> violations = new ArrayList<>(found.violations());
+        violations.addAll(counts.unsettled());
+        violations.forEach(violation -> terminal.line(terminal.red(violation)));
+        boolean effectsMatch = auditEffects(found.recorded().size());
+        return drained && violations.isEmpty() && lost.isEmpty() && unacknowledged.isEmpty() && effectsMatch;
+    }
+
+    private boolean auditEffects(int transfers) {
+        terminal.heading("Effects outside the databases: a fee (TCC) and an event (outbox) per transfer");
+        boolean settled =
+                waitFor(DRAIN_SECONDS, () -> EffectAudit.of(stack).equals(EffectAudit.expectedAfter(transfers)));
+        EffectAudit found = EffectAudit.of(stack);
+        check("fees captured", "%,d".formatted(found.fees()), found.fees() == transfers);
+        check("fees reserved, missing or surplus", "" + found.wrongFees(), found.wrongFees() == 0);
+        check("events received", "%,d".formatted(found.events()), found.events() == transfers);
+        check("events missing or surplus", "" + found.wrongEvents(), found.wrongEvents() == 0);
+        return settled;
+    }
+
+    private void check(String label, String value, boolean passed) {
+        String mark = passed ? terminal.green("ok") : terminal.red("WRONG");
+        terminal.line("%-34s %14s  %s".formatted(label, value, mark));
+    }
+
+    private static String euros(long cents) {
+        return "%,d.%02d".formatted(cents / 100, cents % 100);
+    }
+
+    private static boolean waitFor(int seconds, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > deadline) {
+                return false;
+            }
+            try {
+                TimeUnit.MILLISECONDS.sleep(50);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted during the story", e);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.concordat.sample.transfer;
+
+import dev.concordat.sample.Money;
+import dev.concordat.sample.Problem;
+import dev.concordat.sample.ProblemException;
+import org.springframework.http.ProblemDetail;
+import org.springframework.stereotype.Component;
+import org.springframework.web.client.RestClientException;
+import org.springframework.web.client.RestClientResponseException;
+
+/** Posts entries at the banks and translates their failures into this service's problems, which abort the transfer. */
+@Component
+class BankGateway {
+
+    private final Banks banks;
+
+    BankGateway(Banks banks) {
+        this.banks = banks;
+    }
+
+    /**
+     * Posts an amount, negative for a debit, as a branch of the current global transaction.
+     *
+     * @throws ProblemException if the bank rejects the entry or returns no usable response
+     */
+    void postEntry(AccountRef account, Money amount) {
+        try {
+            banks.of(account).postEntry(account.number(), new BankClient.Entry(amount));
+        } catch (RestClientResponseException e) {
+            throw new ProblemException(refusal(account, e));
+        } catch (RestClientException e) {
+            throw new ProblemException(Problems.aborted(account.bank() + " returned no usable response"));
+        }
+    }
+
+    private static Problem refusal(AccountRef account, RestClientResponseException e) {
+        ProblemDetail response = e.getResponseBodyAs(ProblemDetail.class);
+        String slug = response == null ? "" : Problem.slugOf(response);
+        return switch (slug) {
+            case "insufficient-funds" -> Problems.insufficientFunds(account);
+            case "account-unknown" -> Problems.accountUnknown(account.toString());
+            default ->
+                Problems.aborted("%s returned %d %s"
+                        .formatted(account.bank(), e.getStatusCode().value(), slug));
+        };
+    }
+}

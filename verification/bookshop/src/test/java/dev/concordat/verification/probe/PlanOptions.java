@@ -1,0 +1,113 @@
+package dev.concordat.verification.probe;
+
+import dev.concordat.verification.probe.Step.Response;
+import dev.concordat.verification.probe.Step.Boundary;
+import dev.concordat.verification.probe.Step.Client;
+import dev.concordat.verification.probe.Step.End;
+import dev.concordat.verification.probe.Step.Handler;
+import dev.concordat.verification.probe.Step.WriteMethod;
+import dev.concordat.verification.probe.Step.Scope;
+import dev.concordat.verification.probe.Step.Store;
+import dev.concordat.verification.probe.Step.Threads;
+import dev.concordat.verification.probe.Step.NetworkFault;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+
+/**
+ * The choices from which plans are generated. Once the generator departs from the default choice, it picks uniformly
+ * from the list.
+ */
+record PlanOptions(
+        List<Store> stores,
+        List<WriteMethod> means,
+        List<Boundary> boundaries,
+        List<End> ends,
+        List<Client> clients,
+        List<NetworkFault> networkFaults,
+        List<Handler> handlers,
+        List<Response> responses,
+        List<Threads> threads,
+        List<Scope> scopes,
+        boolean isTicketShop) {
+
+    static final String PROPERTY = "probe.repertoire";
+
+    /** Returns the repertoire that the property {@code probe.repertoire} selects. */
+    static PlanOptions chosen() {
+        return switch (System.getProperty(PROPERTY, "whole")) {
+            case "whole" -> whole();
+            case "local" -> local();
+            case "mixed" -> mixed();
+            case "tickets" -> tickets();
+            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local, mixed or tickets");
+        };
+    }
+
+    /** Returns the repertoire of the ticket shop, whose other choices {@link TicketPlans} makes. */
+    static PlanOptions tickets() {
+        return with(List.of(WriteMethod.MESSAGE, WriteMethod.LONE_MESSAGE), true);
+    }
+
+    Plan plan(long seed) {
+        return isTicketShop ? new TicketPlans(seed).generate() : new PlanGenerator(seed, this).generate();
+    }
+
+    /** Whether the plans need the {@link MixedServers}. */
+    boolean isMixed() {
+        return means.contains(WriteMethod.MESSAGE);
+    }
+
+    /** Returns all choices, with MyBatis, TCC branches and messages. The means that are listed twice are more frequent. */
+    static PlanOptions mixed() {
+        List<WriteMethod> means = new ArrayList<>(List.of(WriteMethod.values()));
+        means.addAll(List.of(
+                WriteMethod.JPA,
+                WriteMethod.MYBATIS,
+                WriteMethod.MESSAGE,
+                WriteMethod.MESSAGE,
+                WriteMethod.LONE_MESSAGE,
+                WriteMethod.TCC,
+                WriteMethod.EXTERNAL_TCC));
+        return with(List.copyOf(means), false);
+    }
+
+    /** Returns all choices that need only PostgreSQL. */
+    static PlanOptions whole() {
+        return with(List.copyOf(EnumSet.range(WriteMethod.JDBC, WriteMethod.AUTO_COMMIT_FUNCTION)), false);
+    }
+
+    private static PlanOptions with(List<WriteMethod> means, boolean isTicketShop) {
+        return new PlanOptions(
+                List.of(Store.values()),
+                means,
+                List.of(Boundary.values()),
+                List.of(End.values()),
+                List.of(Client.values()),
+                List.of(NetworkFault.values()),
+                List.of(Handler.values()),
+                List.of(Response.values()),
+                List.of(Threads.values()),
+                List.of(Scope.values()),
+                isTicketShop);
+    }
+
+    /**
+     * Returns all database and statement variants, but no other threads, and only calls that participate without them.
+     */
+    static PlanOptions local() {
+        PlanOptions whole = whole();
+        return new PlanOptions(
+                whole.stores(),
+                whole.means(),
+                whole.boundaries(),
+                whole.ends(),
+                List.of(Client.REST_CLIENT, Client.REST_TEMPLATE, Client.HTTP_INTERFACE),
+                List.of(NetworkFault.DIRECT, NetworkFault.RESPONSE_LOST, NetworkFault.UNREACHABLE),
+                List.of(Handler.PLAIN, Handler.CALLABLE),
+                List.of(Response.DONE),
+                List.of(),
+                whole.scopes(),
+                false);
+    }
+}

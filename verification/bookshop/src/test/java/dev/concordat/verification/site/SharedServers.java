@@ -1,0 +1,179 @@
+package dev.concordat.verification.site;
+
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.InstalledPostgres;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessReaper;
+import dev.concordat.verification.support.UnpackedJar;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The shared coordinator process and PostgreSQL server, which is a distribution's if one is installed. Both exit with
+ * this JVM. Thread-safe.
+ */
+public final class SharedServers {
+
+    private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final JsonMapper json = new JsonMapper();
+    private final JavaProcess coordinator;
+
+    private SharedServers() {
+        try {
+            Path data = Files.createTempDirectory("concordat-site-");
+            this.coordinator = loneCoordinator("coordinator", data, ProcessReaper.start(data));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        coordinator.start();
+        // The tests open many pools, and their data need not survive a power failure.
+        execute(postgres.admin(), "alter system set max_connections = 400", "alter system set fsync = off");
+        postgres.stop();
+        postgres.restart();
+        coordinator.awaitReady();
+    }
+
+    /** Returns this JVM's shared instance. */
+    public static SharedServers shared() {
+        return Shared.SITE;
+    }
+
+    /** Returns the command for a quickly starting coordinator with the given arguments. */
+    public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
+        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("test.repository", "../.."))
+                .resolve("coordinator/target/concordat-coordinator.jar"));
+        List<String> options = Stream.of(UnpackedJar.SMALL_JVM_OPTIONS, jar.options(), Host.jvmOptions())
+                .flatMap(List::stream)
+                .toList();
+        return new JavaProcess.Command(name, List.of(), jar.jar(), options, arguments, url);
+    }
+
+    /** Returns a coordinator that is a cluster of one, not yet started. */
+    public static JavaProcess loneCoordinator(String name, Path data, ProcessReaper leash) {
+        int port = Ports.free();
+        String url = "http://127.0.0.1:" + port;
+        List<String> arguments = List.of(
+                "--server.port=" + port,
+                "--concordat.url=" + url,
+                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
+                "--concordat.data-dir=" + data.resolve("log"));
+        return new JavaProcess(
+                coordinator(name, arguments, URI.create(url)), Path.of("target/site-logs", name + ".log"), leash);
+    }
+
+    /** Creates an empty database. */
+    public Database createDatabase(String name) {
+        return postgres.createDatabase(name);
+    }
+
+    /** Creates a role and grants it to the applications' role. Does nothing if the role exists. */
+    public void createRole(String name) {
+        if (query(postgres.admin(), "select rolname from pg_roles where rolname = '" + name + "'")
+                .isEmpty()) {
+            execute(postgres.admin(), "create role " + name, "grant " + name + " to concordat");
+        }
+    }
+
+    /** Returns the coordinator's URL. */
+    public URI coordinator() {
+        return coordinator.url();
+    }
+
+    /** Returns the names of the prepared transactions in all databases of the server. */
+    public List<String> prepared() {
+        return query(postgres.admin(), "select gid from pg_prepared_xacts");
+    }
+
+    /** Returns the local transactions that are held open in all databases of the server. */
+    public List<String> held() {
+        return query(
+                postgres.admin(),
+                "select application_name from pg_stat_activity where application_name like 'held %'"
+                        + " and state like 'idle in transaction%'");
+    }
+
+    /** Returns a transaction's status from the coordinator, or empty if the transaction is unknown. */
+    public Optional<String> status(String transaction) {
+        try {
+            URI address = coordinator.url().resolve("/v1/transactions/" + transaction);
+            HttpResponse<String> response =
+                    http.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() == 404
+                    ? Optional.empty()
+                    : Optional.of(json.readTree(response.body()).path("status").asString("none: " + response.body()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The statuses of the latest transactions in which the participant has a branch. */
+    public static List<String> statuses(URI coordinator, String participant) throws IOException {
+        try (InputStream body = coordinator
+                .resolve("/v1/transactions?participant=" + participant)
+                .toURL()
+                .openStream()) {
+            return JsonMapper.shared()
+                    .readTree(body)
+                    .path("items")
+                    .valueStream()
+                    .map(view -> view.path("status").asString())
+                    .toList();
+        }
+    }
+
+    /** Executes the statements in auto-commit mode. */
+    public static void execute(Database database, String... statements) {
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Runs a query and returns the first column of all rows. */
+    public static List<String> query(Database database, String sql) {
+        List<String> values = new ArrayList<>();
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            while (row.next()) {
+                values.add(row.getString(1));
+            }
+            return values;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Starts the shared instance on first use. */
+    private static final class Shared {
+        private static final SharedServers SITE = new SharedServers();
+
+        private Shared() {}
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests of the flags of a chaos run. */
-@NullMarked
-package dev.concordat.verification.chaos.campaign;
-
-import org.jspecify.annotations.NullMarked;

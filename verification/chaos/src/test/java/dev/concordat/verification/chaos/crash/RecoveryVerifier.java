@@ -1,0 +1,180 @@
+package dev.concordat.verification.chaos.crash;
+
+import dev.concordat.verification.chaos.oracle.CoordinatorClient;
+import dev.concordat.verification.chaos.oracle.History;
+import dev.concordat.verification.chaos.oracle.HistoryCheck;
+import dev.concordat.verification.chaos.oracle.Observation;
+import dev.concordat.verification.chaos.oracle.Sleep;
+import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.stack.AuditCommand;
+import dev.concordat.verification.stack.Stack;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Verifies a healed system with no active clients, and returns violations as sentences. Not thread-safe. */
+final class RecoveryVerifier {
+
+    /** The limit from healing until the last branch is finished (L2, L3). */
+    private static final Duration DRAIN = Duration.ofSeconds(30);
+
+    /** The limit from a transaction's deadline to its decision (L1). */
+    private static final Duration PAST_DEADLINE = Duration.ofSeconds(5);
+
+    /** The audit command's exit code for warnings. */
+    private static final int WARNINGS = 4;
+
+    /** The audit takes two seconds, so a default build runs it only once, after all scenarios. */
+    private static final boolean AUDITS_EACH_TIME =
+            !System.getProperty("crash.ways", "").isEmpty();
+
+    private final Stack stack;
+    private final CoordinatorClient coordinators;
+    private final History history;
+    private final AuditCommand audit;
+    private final Set<String> withoutRecord = new ConcurrentSkipListSet<>();
+    private ObservedResult errors = ObservedResult.UNEXPECTED;
+
+    RecoveryVerifier(Stack stack, CoordinatorClient coordinators, History history) {
+        this.stack = stack;
+        this.coordinators = coordinators;
+        this.history = history;
+        this.audit = AuditCommand.of(stack);
+    }
+
+    /**
+     * Marks a transaction that was not begun by the transfer service and so has no record there. Callable from any
+     * thread.
+     */
+    void expectNoRecord(String transaction) {
+        withoutRecord.add(transaction);
+    }
+
+    /** Sets whether an exception was injected. If so, a 500 response is valid and means an unknown outcome. */
+    void tolerateErrors(boolean thrown) {
+        errors = thrown ? ObservedResult.UNKNOWN : ObservedResult.UNEXPECTED;
+    }
+
+    /**
+     * Verifies the databases and one client's responses. The transfer service's own coordinator calls are not recorded,
+     * and so not verified.
+     */
+    List<String> verify(RetryingInitiator.Outcome outcome) {
+        List<String> violations = new ArrayList<>(verifyLedgers());
+        violations.addAll(verifyResponses(outcome));
+        return violations;
+    }
+
+    /** Verifies only the responses. */
+    List<String> verifyResponses(RetryingInitiator.Outcome outcome) {
+        List<String> violations = new ArrayList<>();
+        String transaction = outcome.transaction();
+        if (transaction != null) {
+            ObservedResult expected = outcome.committed() ? ObservedResult.COMMITTED : ObservedResult.ABORTED;
+            for (String node : coordinators.nodes()) {
+                ObservedResult repeated = reportedOutcome(node, transaction);
+                if (repeated != expected) {
+                    violations.add("%s is %s, but %s says %s".formatted(transaction, expected, node, repeated));
+                }
+            }
+            if (withoutRecord.contains(transaction)) {
+                violations.addAll(HistoryCheck.of(
+                        history.of(transaction).stream().map(this::tolerated).toList()));
+            }
+        }
+        return violations;
+    }
+
+    /** Checks that nothing is prepared, unfinished or contradictory, and that the balances add up. */
+    List<String> verifyLedgers() {
+        List<String> violations = new ArrayList<>();
+        violations.addAll(within(DRAIN, () -> describe("left prepared", stack.ledgers().prepared())));
+        violations.addAll(within(DRAIN, () -> describe("not finished", unfinished())));
+        violations.addAll(stack.ledgers().audit().without(withoutRecord).violations());
+        if (AUDITS_EACH_TIME) {
+            violations.addAll(audit());
+        }
+        return violations;
+    }
+
+    /**
+     * L1: checks that abandoned transactions, such as a begin whose response was lost, are aborted at their deadline.
+     */
+    List<String> verifyAbandoned() {
+        return within(CoordinatorClient.TIMEOUT.plus(PAST_DEADLINE), () -> describe("not ended", inState("active")));
+    }
+
+    /** Runs the {@code audit} command and reports its findings, including in-doubt branches. */
+    List<String> audit() {
+        AuditCommand.Result result = audit.run(stack.bankDatabase(0).user(), "--json");
+        return isClean(result)
+                ? List.of()
+                : List.of("audit ended with " + result.code() + ": " + result.out() + result.err());
+    }
+
+    /** Ignores the warning about the stub participant of {@link HistoryIT}, which has no database. */
+    private static boolean isClean(AuditCommand.Result result) {
+        if (result.code() == 0) {
+            return !result.out().contains("\"in-doubt\"");
+        }
+        if (result.code() != WARNINGS) {
+            return false;
+        }
+        return result.json().path("findings").valueStream().allMatch(RecoveryVerifier::isAboutTheStub);
+    }
+
+    private static boolean isAboutTheStub(JsonNode finding) {
+        return finding.path("rule").asString("").equals("database-not-given")
+                && finding.path("participant").asString("").equals("stub");
+    }
+
+    private Observation tolerated(Observation call) {
+        return call.result() == ObservedResult.UNEXPECTED && call.detail().startsWith("500 ") ? call.withResult(errors) : call;
+    }
+
+    /** Queries a node for a transaction's state, and retries while it is unavailable, as during an election. */
+    ObservedResult reportedOutcome(String node, String transaction) {
+        long deadline = System.nanoTime() + DRAIN.toNanos();
+        ObservedResult observedResult = coordinators.get("judge", node, transaction);
+        while ((observedResult == ObservedResult.UNKNOWN || observedResult == ObservedResult.REFUSED) && System.nanoTime() < deadline) {
+            Sleep.millis(50);
+            observedResult = coordinators.get("judge", node, transaction);
+        }
+        return observedResult;
+    }
+
+    private List<String> unfinished() {
+        return Stream.of("committing", "aborting")
+                .flatMap(status -> inState(status).stream())
+                .toList();
+    }
+
+    private List<String> inState(String status) {
+        List<String> found = new ArrayList<>();
+        JsonNode page = coordinators.getJson(coordinators.nodes().getFirst(), "/v1/transactions?status=" + status);
+        if (!page.has("items")) {
+            found.add("the list of transactions cannot be read");
+        }
+        page.path("items").forEach(item -> found.add(item.toString()));
+        return found;
+    }
+
+    private static List<String> describe(String description, List<String> some) {
+        return some.isEmpty() ? List.of() : List.of(description + ": " + some);
+    }
+
+    private static List<String> within(Duration limit, Supplier<List<String>> check) {
+        long deadline = System.nanoTime() + limit.toNanos();
+        List<String> violations = check.get();
+        while (!violations.isEmpty() && System.nanoTime() < deadline) {
+            Sleep.millis(50);
+            violations = check.get();
+        }
+        return violations;
+    }
+}

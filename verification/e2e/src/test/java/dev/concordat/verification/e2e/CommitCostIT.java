@@ -1,0 +1,78 @@
+package dev.concordat.verification.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Tests the common commit path: one request to a coordinator follows the last business call, and nothing is delivered
+ * before the decision (R1).
+ */
+@ExtendWith(SampleExtension.class)
+class CommitCostIT {
+
+    @Test
+    void transferNeedsOneCoordinatorRequestAndOnePreparePerBranch(Sample sample) {
+        // Warm-up: the first transfer can be so slow that the caller sends a second request to check its completion.
+        sample.transferAsync("bank-a/61", "bank-b/61", "10.00", "first").join();
+        AnyTrap commit = sample.catchCommit(Trap.Point.REQUEST);
+        var transfer = sample.transferAsync("bank-a/61", "bank-b/61", "10.00", "counted");
+        String transaction = commit.awaitTransaction();
+
+        assertThat(sample.books().prepared())
+                .filteredOn(name -> name.contains(transaction))
+                .hasSize(3);
+        assertThat(sample.requestsToCoordinators(transaction)).containsExactly("POST /commit");
+
+        commit.release();
+        assertThat(transfer.join().status()).isEqualTo(201);
+        sample.assertSettled();
+        assertThat(sample.requestsToCoordinators(transaction)).containsExactly("POST /commit");
+    }
+
+    /** The JVM silently ignores the AOT cache if an option or agent is incompatible, which doubles the startup cost. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @EnabledIfSystemProperty(named = "quick.start", matches = "true")
+    @DisabledIfSystemProperty(named = "training.skip", matches = "true", disabledReason = "no AOT caches are built")
+    void allProcessesUseTheirAotCache(Sample sample) {
+        assertThat(sample.stack().processes())
+                .allSatisfy(process -> assertThat(Path.of("/proc", Long.toString(process.pid()), "maps"))
+                        .content()
+                        .contains("practice.aot"));
+    }
+
+    /** The alert rules in coordinator/deploy/monitoring use these metrics. */
+    @Test
+    void bankExportsPreparedTransactionMetrics(Sample sample) {
+        await().atMost(Sample.LIMIT).untilAsserted(() -> assertThat(sample.http()
+                        .get(sample.stack().bankA().url().resolve("/actuator/prometheus"))
+                        .text())
+                .containsPattern("concordat_prepared_slots_max\\S* \\d")
+                .containsPattern("concordat_prepared_slots_used\\S* \\d")
+                .containsPattern("concordat_prepared_oldest_age_seconds\\S* \\d"));
+    }
+
+    @Test
+    void nothingIsDeliveredBeforeTheDecision(Sample sample) {
+        AnyTrap commit = sample.catchCommit(Trap.Point.REQUEST);
+        sample.bankB().forget();
+        var transfer = sample.transferAsync("bank-a/62", "bank-b/62", "10.00", "undecided");
+        commit.awaitTransaction();
+
+        assertThat(sample.bankB().seen()).noneMatch(request -> request.endsWith("/concordat/commit"));
+
+        commit.release();
+        assertThat(transfer.join().status()).isEqualTo(201);
+        await().atMost(Sample.LIMIT)
+                .until(() -> sample.bankB().seen().stream().anyMatch(request -> request.endsWith("/concordat/commit")));
+        sample.assertSettled();
+    }
+}

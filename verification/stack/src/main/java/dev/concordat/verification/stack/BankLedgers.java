@@ -1,0 +1,143 @@
+package dev.concordat.verification.stack;
+
+import dev.concordat.verification.support.Database;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Reads the databases of all services directly, as the ground truth for checks. Thread-safe. */
+public final class BankLedgers {
+
+    private final List<Database> banks;
+    private final Database transfer;
+
+    /** Takes the databases of the banks and of the transfer service, which may be on different servers. */
+    public BankLedgers(List<Database> banks, Database transfer) {
+        this.banks = List.copyOf(banks);
+        this.transfer = transfer;
+    }
+
+    /** Audits the current contents of the databases. Call it only when no transfer is in flight. */
+    public Findings audit() {
+        Map<String, List<Long>> legs = new TreeMap<>();
+        List<String> wrongBalances = new ArrayList<>();
+        long total = 0;
+        long initial = 0;
+        for (Database bank : banks) {
+            query(bank, "select transaction_id, amount_cents from ledger_entry", row -> legs.computeIfAbsent(
+                            row.getString(1), id -> new ArrayList<>())
+                    .add(row.getLong(2)));
+            query(bank, WRONG_BALANCES, row -> wrongBalances.add(bank.name() + "/" + row.getInt(1)));
+            total += number(bank, "select sum(balance_cents) from account");
+            initial += number(bank, "select sum(initial_cents) from account");
+        }
+        return new Findings(total, initial, prepared(), unbalanced(legs), wrongBalances, legs.keySet(), recorded());
+    }
+
+    /** Returns the names of the prepared transactions in all databases. */
+    public List<String> prepared() {
+        List<String> found = new ArrayList<>();
+        for (Database database :
+                Stream.concat(banks.stream(), Stream.of(transfer)).toList()) {
+            if (Commands.isMariaDb(database)) {
+                // The list covers the whole server. An XID ends with its participant's name.
+                String participant = ":" + database.name().replace('_', '-');
+                query(database, "xa recover", row -> {
+                    if (row.getString("data").endsWith(participant)) {
+                        found.add(database.name() + ": " + row.getString("data"));
+                    }
+                });
+            } else {
+                query(database, PREPARED, row -> found.add(row.getString(1)));
+            }
+        }
+        return found;
+    }
+
+    /** Returns an account's committed balance in cents; {@code bank} is the index of the bank. */
+    public long balance(int bank, int account) {
+        return number(banks.get(bank), "select balance_cents from account where id = " + account);
+    }
+
+    /**
+     * Returns all committed balances in cents, by the transfer service's account names. Call it only when no transfer
+     * is in flight.
+     */
+    public Map<String, Long> balances() {
+        return balances("balance_cents");
+    }
+
+    /** Like {@link #balances()}, but returns the initial balances. */
+    public Map<String, Long> initialBalances() {
+        return balances("initial_cents");
+    }
+
+    private Map<String, Long> balances(String column) {
+        Map<String, Long> balances = new TreeMap<>();
+        for (Database bank : banks) {
+            String name = bank.name().replace('_', '-') + "/";
+            query(
+                    bank,
+                    "select id, " + column + " from account",
+                    row -> balances.put(name + row.getInt(1), row.getLong(2)));
+        }
+        return balances;
+    }
+
+    /** Returns the transactions that the transfer service has recorded as completed transfers. */
+    public Set<String> recorded() {
+        Set<String> found = new TreeSet<>();
+        query(transfer, "select transaction_id from transfer", row -> found.add(row.getString(1)));
+        return found;
+    }
+
+    private static final String PREPARED =
+            "select database || ': ' || gid from pg_prepared_xacts where database = current_database()";
+
+    /** Finds balances that are negative, or differ from the initial balance plus the ledger entries. */
+    private static final String WRONG_BALANCES = """
+            select a.id from account a
+            left join (select account_id, sum(amount_cents) as cents from ledger_entry group by 1) l on l.account_id = a.id
+            where a.balance_cents <> a.initial_cents + coalesce(l.cents, 0) or a.balance_cents < 0
+            """;
+
+    /** Returns the transactions that do not have exactly two entries, across all databases, with a sum of zero. */
+    private static List<String> unbalanced(Map<String, List<Long>> legs) {
+        return legs.entrySet().stream()
+                .filter(entry -> entry.getValue().size() != 2
+                        || entry.getValue().stream().mapToLong(Long::longValue).sum() != 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static long number(Database database, String sql) {
+        List<Long> found = new ArrayList<>();
+        query(database, sql, row -> found.add(row.getLong(1)));
+        return found.getFirst();
+    }
+
+    private static void query(Database database, String sql, RowReader reader) {
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                reader.read(rows);
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot read " + database.name(), e);
+        }
+    }
+
+    /** Processes one row. */
+    private interface RowReader {
+        void read(ResultSet row) throws SQLException;
+    }
+}
