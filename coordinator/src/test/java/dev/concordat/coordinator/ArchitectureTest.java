@@ -1,5 +1,6 @@
 package dev.concordat.coordinator;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -123,6 +124,9 @@ class ArchitectureTest {
             Map.entry("cli.audit", List.of("cli")),
             Map.entry("cli.aot", List.of("cli", "config")),
             Map.entry("cli.client", List.of("cli.audit", "cli", "cli.aot")));
+
+    @ArchTest
+    static final ArchRule COMMANDS_ARE_NOT_NAMED_LIKE_QUERIES = noMethods().that().haveRawReturnType(void.class).should().haveNameMatching("(is|has)([A-Z].*)?").because("a call would read as a query whose result is ignored");
 
     @ArchTest
     static final ArchRule LAYER_DEPENDENCIES = layerRule();

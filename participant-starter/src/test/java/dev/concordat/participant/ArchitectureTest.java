@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -85,6 +86,9 @@ class ArchitectureTest {
     private static final String INTERNAL = BASE + ".internal.";
     private static final String AUTOCONFIGURE = BASE + ".autoconfigure";
     private static final String[] PURE = {BASE + ".branch", INTERNAL + "branch", INTERNAL + "request"};
+
+    @ArchTest
+    static final ArchRule commandsAreNotNamedLikeQueries = noMethods().that().haveRawReturnType(void.class).should().haveNameMatching("(is|has)([A-Z].*)?").because("a call would read as a query whose result is ignored");
 
     @ArchTest
     static void onlyTheApiIsPublicOutsideInternal(JavaClasses all) {

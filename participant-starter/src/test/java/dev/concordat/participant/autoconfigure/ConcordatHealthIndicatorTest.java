@@ -6,7 +6,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.boot.ConcordatHealthIndicator;
 import dev.concordat.participant.internal.health.ParticipantHealth;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseEntry;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.ClusterMonitor;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;

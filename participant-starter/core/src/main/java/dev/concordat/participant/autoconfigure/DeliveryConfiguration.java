@@ -1,5 +1,8 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.DeliveryProperties;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
+import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.delivery.OrderDelivery;

@@ -1,5 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.DiscoveryProperties;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.discovery.EtcdDiscoveryClient;
 import dev.concordat.participant.internal.discovery.EtcdRegistry;
 import dev.concordat.participant.internal.discovery.NodeSources;

@@ -1,16 +1,19 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.CallbackProperties;
+import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
+import dev.concordat.participant.internal.properties.IndependentPackagesProperties;
 import dev.concordat.participant.internal.context.CallbackThreads;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.WaitReporter;
-import dev.concordat.participant.internal.jdbc.BranchEnlistment;
-import dev.concordat.participant.internal.jdbc.BranchSettings;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
-import dev.concordat.participant.internal.jdbc.Databases;
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.OutsideWrites;
-import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseInitializer;

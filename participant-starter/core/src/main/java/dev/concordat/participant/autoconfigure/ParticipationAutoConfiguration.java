@@ -1,7 +1,8 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.WritesOutsideProperties;
 import dev.concordat.participant.internal.context.CallSites;
-import dev.concordat.participant.internal.jdbc.OutsideWrites;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.report.Participation;
 import dev.concordat.participant.internal.report.ParticipationReport;
 import dev.concordat.participant.internal.report.UnsupportedClients;

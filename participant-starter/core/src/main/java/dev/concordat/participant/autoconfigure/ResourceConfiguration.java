@@ -2,7 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;

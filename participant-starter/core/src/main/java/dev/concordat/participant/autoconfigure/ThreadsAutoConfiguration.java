@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.properties.ThreadsProperties;
 import dev.concordat.participant.internal.threads.AsyncPostProcessor;
 import dev.concordat.participant.internal.threads.BulkheadPostProcessor;
 import dev.concordat.participant.internal.threads.CircuitBreakerPostProcessor;

@@ -16,7 +16,7 @@ import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
-import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.spi.Enlister;

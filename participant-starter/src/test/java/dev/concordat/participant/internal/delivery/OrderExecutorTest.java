@@ -48,7 +48,7 @@ class OrderExecutorTest {
 
     private void databaseReturns(OrderResult response) {
         when(resource.lane(any())).thenReturn("db");
-        when(resource.carryOut(any(), any())).thenReturn(response);
+        when(resource.execute(any(), any())).thenReturn(response);
     }
 
     private static PollOrder order(String action, String cluster, @Nullable String instance) {
@@ -79,7 +79,7 @@ class OrderExecutorTest {
 
         assertThat(executor.execute(order("abort", "concordat", null))).hasSize(1);
 
-        verify(resource, times(0)).carryOut(Order.COMMIT, KEY);
+        verify(resource, times(0)).execute(Order.COMMIT, KEY);
     }
 
     @Test

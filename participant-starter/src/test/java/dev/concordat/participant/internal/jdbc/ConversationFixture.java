@@ -1,5 +1,11 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
+import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.conversation.SessionState;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyString;
@@ -30,30 +36,30 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.postgresql.PGConnection;
 
 /** A test fixture for held transactions, with connections that record their calls instead of using a server. */
-final class ConversationFixture implements ApplicationConnection {
+public final class ConversationFixture implements ApplicationConnection {
 
-    static final TransactionId ID = TransactionId.of(1_800_000_000_000L, new byte[10]);
+    public static final TransactionId ID = TransactionId.of(1_800_000_000_000L, new byte[10]);
     private static final ParticipantName BANK = new ParticipantName("bank");
 
     /** The commands sent to the server and the pool, in order. */
-    final List<String> sent = new CopyOnWriteArrayList<>();
+    public final List<String> sent = new CopyOnWriteArrayList<>();
 
     /** The names of the callbacks whose outcome is known. */
-    final List<String> fired = new CopyOnWriteArrayList<>();
+    public final List<String> fired = new CopyOnWriteArrayList<>();
 
-    final HeldTransactions held;
-    final PGConnection driver = mock();
-    volatile DriverView.State state = DriverView.State.OPEN;
-    volatile Vote vote = Vote.PREPARED;
-    volatile SessionState session = SessionState.INITIAL;
+    public final HeldTransactions held;
+    public final PGConnection driver = mock();
+    public volatile DriverView.State state = DriverView.State.OPEN;
+    public volatile Vote vote = Vote.PREPARED;
+    public volatile SessionState session = SessionState.INITIAL;
 
     /** Commands that start with this text fail. */
-    volatile String failing = "nothing";
+    public volatile String failing = "nothing";
 
     private final SqlRules rules = PostgresTestSupport.rules();
     private final Connection connection = mock();
 
-    ConversationFixture(int limit) throws SQLException {
+    public ConversationFixture(int limit) throws SQLException {
         DeferredCallbacks callbacks = mock();
         doAnswer(call -> fired.add(call.<BranchKey>getArgument(0).branch() + " " + call.getArgument(1)))
                 .when(callbacks)
@@ -77,17 +83,17 @@ final class ConversationFixture implements ApplicationConnection {
     }
 
     /** The initiator's own scope. */
-    static BranchScope initiator(TransactionId id, Duration timeLeft) {
+    public static BranchScope initiator(TransactionId id, Duration timeLeft) {
         return new BranchScope(
                 id, BranchRegistry.ofInitiator(BANK, false), timeLeft, System::nanoTime, PrepareMode.ON_REQUEST);
     }
 
-    static BranchScope initiator() {
+    public static BranchScope initiator() {
         return initiator(ID, Duration.ofSeconds(20));
     }
 
     /** Returns the scope of an incoming call. */
-    static BranchScope call(String branch) {
+    public static BranchScope call(String branch) {
         return new BranchScope(
                 ID,
                 BranchRegistry.ofCall(new BranchId(branch), BANK),
@@ -97,7 +103,7 @@ final class ConversationFixture implements ApplicationConnection {
     }
 
     /** Begins a local transaction in the given scope. */
-    HeldWork begin(BranchScope scope) throws SQLException {
+    public HeldWork begin(BranchScope scope) throws SQLException {
         return held.begin(scope, null, this, founded -> branch(new BranchKey(scope.transaction(), name(scope))));
     }
 

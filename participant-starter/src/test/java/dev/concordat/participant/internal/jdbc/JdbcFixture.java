@@ -1,5 +1,14 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingConnection;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.Gid;

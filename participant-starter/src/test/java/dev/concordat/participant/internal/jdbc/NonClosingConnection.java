@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.connection.DelegatingConnection;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
@@ -98,7 +99,7 @@ public final class PooledService implements AutoCloseable {
     }
 
     public Object send(Order order, BranchKey key) {
-        return resource().carryOut(order, key).result();
+        return resource().execute(order, key).result();
     }
 
     public Health health() {

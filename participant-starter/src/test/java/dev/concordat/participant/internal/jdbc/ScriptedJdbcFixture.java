@@ -1,5 +1,15 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import static org.mockito.Mockito.spy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;

@@ -9,25 +9,25 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** A driver wrapper with read/write splitting: {@code setReadOnly} selects the physical connection. Closes neither. */
-final class SwitchingConnection implements InvocationHandler {
+public final class SwitchingConnection implements InvocationHandler {
 
     private final Connection writer;
     private final Connection reader;
     private Connection current;
 
-    SwitchingConnection(Connection writer, Connection reader) {
+    public SwitchingConnection(Connection writer, Connection reader) {
         this.writer = writer;
         this.reader = reader;
         this.current = writer;
     }
 
-    Connection connection() {
+    public Connection connection() {
         return (Connection)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, this);
     }
 
     /** Switches without a call on the connection, as a failover plugin does. */
-    void switchTo(Connection next) throws SQLException {
+    public void switchTo(Connection next) throws SQLException {
         next.setAutoCommit(current.getAutoCommit());
         current = next;
     }

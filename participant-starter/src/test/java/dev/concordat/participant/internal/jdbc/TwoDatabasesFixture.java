@@ -1,5 +1,9 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
@@ -10,21 +14,21 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /** Base class for tests with two scripted databases of one service. */
-abstract class TwoDatabasesFixture {
+public abstract class TwoDatabasesFixture {
 
     static final TransactionId ID = TransactionId.of(1, new byte[10]);
-    static final String IDENTITY_QUERY = "pg_database d";
+    public static final String IDENTITY_QUERY = "pg_database d";
 
     final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
-    final Databases databases = new Databases(introductions);
-    final ScriptedDatabase orders = server(1, "app", false);
-    final ScriptedDatabase stock = server(2, "app", false);
+    public final Databases databases = new Databases(introductions);
+    public final ScriptedDatabase orders = server(1, "app", false);
+    public final ScriptedDatabase stock = server(2, "app", false);
 
-    static ScriptedDatabase server(long oid, String role, boolean standby) {
+    public static ScriptedDatabase server(long oid, String role, boolean standby) {
         return new ScriptedDatabase(role).returnValue("to_regclass", "public").withIdentity(oid, role, standby);
     }
 
-    final ParticipatingDatabase add(String source, ScriptedDatabase server) throws SQLException {
+    public final ParticipatingDatabase add(String source, ScriptedDatabase server) throws SQLException {
         ParticipatingDatabase database = ParticipatingDatabase.create(
                 source,
                 server,
@@ -40,7 +44,7 @@ abstract class TwoDatabasesFixture {
         return database;
     }
 
-    static BranchKey key(String branch) {
+    public static BranchKey key(String branch) {
         return new BranchKey(ID, new BranchId(branch));
     }
 }

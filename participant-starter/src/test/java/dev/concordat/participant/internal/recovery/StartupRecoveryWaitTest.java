@@ -80,7 +80,7 @@ class StartupRecoveryWaitTest {
                 new StubResource() {
                     @Override
                     public OrderResult execute(Order order, BranchKey branch) {
-                        return resource.carryOut(order, branch);
+                        return resource.execute(order, branch);
                     }
 
                     @Override

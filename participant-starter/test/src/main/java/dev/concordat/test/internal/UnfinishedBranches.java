@@ -101,7 +101,7 @@ final class UnfinishedBranches {
                 .inquire(new Inquiry(
                         branch.transaction().value(), branch.branch().value(), true, null));
         try {
-            resources.getObject().carryOut(outcome == Outcome.COMMIT ? Order.COMMIT : Order.ABORT, branch);
+            resources.getObject().execute(outcome == Outcome.COMMIT ? Order.COMMIT : Order.ABORT, branch);
         } catch (RuntimeException e) {
             LOG.warn("Could not finish a branch that a test left, branch={}, problem={}", branch, e.toString());
         }

@@ -20,10 +20,10 @@ final class PhaseTwoKillPoints extends ResourceRouter {
     }
 
     @Override
-    public OrderResult carryOut(Order order, BranchKey branch) {
+    public OrderResult execute(Order order, BranchKey branch) {
         String transaction = branch.transaction().value();
         eventClient.send(new EventMessage.Callback(order == Order.PREPARE ? KillPoint.PREPARE_REQUESTED : KillPoint.ORDER_RECEIVED, transaction));
-        OrderResult response = super.carryOut(order, branch);
+        OrderResult response = super.execute(order, branch);
         eventClient.send(new EventMessage.Callback(order == Order.PREPARE ? KillPoint.PREPARED : KillPoint.ORDER_EXECUTED, transaction));
         return response;
     }

@@ -133,9 +133,9 @@ class ResourcesIT {
         BranchKey branch =
                 new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1.0redis"));
 
-        assertThat(router.carryOut(Order.COMMIT, branch).result()).isEqualTo(CommitResult.RETRY);
-        assertThat(router.carryOut(Order.ABORT, branch).result()).isEqualTo(AbortResult.RETRY);
-        assertThatThrownBy(() -> router.carryOut(Order.PREPARE, branch))
+        assertThat(router.execute(Order.COMMIT, branch).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(router.execute(Order.ABORT, branch).result()).isEqualTo(AbortResult.RETRY);
+        assertThatThrownBy(() -> router.execute(Order.PREPARE, branch))
                 .hasMessageContaining("no resource named 'redis'");
     }
 }

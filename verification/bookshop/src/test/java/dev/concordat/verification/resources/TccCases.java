@@ -344,7 +344,7 @@ abstract class TccCases {
 
     private String order(Order order, BranchKey branch) {
         return service.getBean(ResourceRouter.class)
-                .carryOut(order, branch)
+                .execute(order, branch)
                 .result()
                 .wireName();
     }

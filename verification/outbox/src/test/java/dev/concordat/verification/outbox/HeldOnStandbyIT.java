@@ -6,7 +6,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.outbox.internal.store.HeldRows;
 import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;

@@ -129,7 +129,7 @@ public final class LockGuards implements ParticipantResource {
 
     @Override
     public RollbackOutcome rollback(BranchKey guard) {
-        OrderResult cancel = orders.carryOut(Order.ABORT, guarded(guard));
+        OrderResult cancel = orders.execute(Order.ABORT, guarded(guard));
         return cancel.result() == AbortResult.DONE
                 ? RollbackOutcome.done()
                 : RollbackOutcome.retry(String.valueOf(cancel.detail()));

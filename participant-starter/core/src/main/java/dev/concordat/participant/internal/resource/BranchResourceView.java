@@ -14,7 +14,7 @@ public record BranchResourceView(Supplier<ResourceRouter> target) implements Bra
 
     @Override
     public BranchAnswer carryOut(Order order, BranchKey branch) {
-        return toBranchAnswer(target.get().carryOut(order, branch));
+        return toBranchAnswer(target.get().execute(order, branch));
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class PhaseTwo implements AutoCloseable {
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
     public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches, Duration timeout) {
-        return run(order, branches, branch -> resource.carryOut(order, branch), timeout);
+        return run(order, branches, branch -> resource.execute(order, branch), timeout);
     }
 
     /**
@@ -83,7 +83,7 @@ public final class PhaseTwo implements AutoCloseable {
                 branches,
                 branch -> {
                     resource.disown(branch);
-                    return resource.carryOut(order, branch);
+                    return resource.execute(order, branch);
                 },
                 defaultTimeout);
     }

@@ -51,7 +51,7 @@ public class ResourceRouter {
      *
      * @throws RuntimeException if the resource is unreachable, which implies no outcome
      */
-    public OrderResult carryOut(Order order, BranchKey branch) {
+    public OrderResult execute(Order order, BranchKey branch) {
         return route(order, branch);
     }
 

@@ -13,10 +13,10 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;

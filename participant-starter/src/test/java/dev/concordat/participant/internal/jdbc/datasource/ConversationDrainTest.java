@@ -4,9 +4,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

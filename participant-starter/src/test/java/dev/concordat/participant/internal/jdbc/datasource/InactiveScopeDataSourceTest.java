@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
-import dev.concordat.participant.internal.jdbc.Databases;
-import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;

@@ -6,9 +6,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.web.HolderLocator.Holder;
 import dev.concordat.protocol.ParticipantName;

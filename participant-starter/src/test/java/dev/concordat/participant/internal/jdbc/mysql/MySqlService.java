@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
@@ -88,7 +88,7 @@ final class MySqlService implements AutoCloseable {
     void send(Order order, List<BranchKey> branches) {
         branches.forEach(branch -> assertThat(
                         ResourceRouter.forSingleResource(databases().resource())
-                                .carryOut(order, branch)
+                                .execute(order, branch)
                                 .result())
                 .isEqualTo(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE));
     }

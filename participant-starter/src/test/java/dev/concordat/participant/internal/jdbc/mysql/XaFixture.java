@@ -8,16 +8,16 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.HeldEnlistment;
-import dev.concordat.participant.internal.jdbc.BranchEnlistment;
-import dev.concordat.participant.internal.jdbc.BranchSettings;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
-import dev.concordat.participant.internal.jdbc.Databases;
-import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.PooledService;
-import dev.concordat.participant.internal.jdbc.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.protocol.ParticipantName;
@@ -128,7 +128,7 @@ final class XaFixture implements AutoCloseable {
     }
 
     Object send(Order order, BranchKey key) {
-        return resource.carryOut(order, key).result();
+        return resource.execute(order, key).result();
     }
 
     List<BranchKey> inDoubt() {

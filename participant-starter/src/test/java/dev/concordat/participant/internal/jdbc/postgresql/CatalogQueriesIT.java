@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PlanCost;

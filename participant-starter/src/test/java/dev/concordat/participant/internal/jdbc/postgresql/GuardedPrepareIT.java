@@ -9,7 +9,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.protocol.AbortResult;
@@ -111,7 +111,7 @@ class GuardedPrepareIT {
     @Test
     void aTombstoneMakesTheGuardedPrepareFail() throws Exception {
         Gid gid = gid("1");
-        assertThat(resource.carryOut(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+        assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
         try (Connection connection = database.connect()) {
             work(connection);
 
@@ -128,7 +128,7 @@ class GuardedPrepareIT {
         Gid gid = gid("1");
         try (Connection connection = database.connect()) {
             work(connection);
-            assertThat(resource.carryOut(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+            assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
 
             assertThatThrownBy(() -> prepare(connection, gid)).isInstanceOf(SQLException.class);
             connection.rollback();
@@ -143,11 +143,11 @@ class GuardedPrepareIT {
             work(connection);
             statement.execute(FENCE.insertWork(OWNER, gid.key()));
 
-            assertThat(resource.carryOut(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.RETRY);
+            assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.RETRY);
 
             statement.execute("prepare transaction '" + gid.format() + "'");
         }
-        assertThat(resource.carryOut(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+        assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
         assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
     }
 
@@ -165,7 +165,7 @@ class GuardedPrepareIT {
             assertThat(waiting.timeout()).isEqualTo(Duration.ofSeconds(30));
             assertThat(waiting.isExpired()).isFalse();
         });
-        resource.carryOut(Order.ABORT, gid.key());
+        resource.execute(Order.ABORT, gid.key());
     }
 
     @Test
@@ -179,11 +179,11 @@ class GuardedPrepareIT {
                     prepare(connection, gid);
                 }
                 Callable<Object> commit =
-                        () -> resource.carryOut(Order.COMMIT, gid.key()).result();
+                        () -> resource.execute(Order.COMMIT, gid.key()).result();
                 for (Future<Object> response : replicas.invokeAll(List.of(commit, commit, commit, commit))) {
                     assertThat(response.get()).isIn(CommitResult.DONE, CommitResult.RETRY);
                 }
-                assertThat(resource.carryOut(Order.COMMIT, gid.key()).result()).isEqualTo(CommitResult.DONE);
+                assertThat(resource.execute(Order.COMMIT, gid.key()).result()).isEqualTo(CommitResult.DONE);
             }
         } finally {
             replicas.shutdownNow();
@@ -211,10 +211,10 @@ class GuardedPrepareIT {
                     }
                 });
                 Future<Object> aborted = pool.submit((Callable<Object>)
-                        () -> resource.carryOut(Order.ABORT, gid.key()).result());
+                        () -> resource.execute(Order.ABORT, gid.key()).result());
                 prepared.get();
                 if (aborted.get() == AbortResult.RETRY) {
-                    assertThat(resource.carryOut(Order.ABORT, gid.key()).result())
+                    assertThat(resource.execute(Order.ABORT, gid.key()).result())
                             .isEqualTo(AbortResult.DONE);
                 }
                 assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();

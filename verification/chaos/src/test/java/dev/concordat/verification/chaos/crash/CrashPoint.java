@@ -179,9 +179,9 @@ enum CrashPoint {
                 "CLASS org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog\nMETHOD purgeImpl";
         static final String FOLLOWER_APPEND = COORDINATOR + "log.raft.DurableAppends\nMETHOD append";
         static final String FOLLOWER_RESPONSE = COORDINATOR + "log.raft.DurableAppends\nMETHOD requireDurable";
-        static final String OPEN = PARTICIPANT + "internal.jdbc.BranchTransaction\nMETHOD open";
+        static final String OPEN = PARTICIPANT + "internal.jdbc.branch.BranchTransaction\nMETHOD open";
         static final String PREPARE = PARTICIPANT + "internal.jdbc.postgresql.PostgresBranch\nMETHOD prepare";
-        static final String ORDER = PARTICIPANT + "internal.jdbc.JdbcResource\nMETHOD carryOut";
+        static final String ORDER = PARTICIPANT + "internal.jdbc.database.JdbcResource\nMETHOD execute";
         static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
         static final String ROLL_BACK = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD rollBack";
         static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD writeTombstone";

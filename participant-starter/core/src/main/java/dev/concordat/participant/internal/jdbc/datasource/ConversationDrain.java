@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import java.time.Duration;
 import org.springframework.context.SmartLifecycle;
 

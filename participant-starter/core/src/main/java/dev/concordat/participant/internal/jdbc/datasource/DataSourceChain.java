@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import java.sql.SQLException;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import java.util.LinkedHashSet;
 import java.util.List;

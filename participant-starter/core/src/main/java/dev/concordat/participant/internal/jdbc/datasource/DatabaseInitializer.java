@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.BranchEnlistment;
-import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import java.util.function.Supplier;
 import javax.sql.DataSource;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.Databases;
-import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,0 +1,5 @@
+/** Failure analyzers that explain a failed start. */
+@NullMarked
+package dev.concordat.participant.internal.diagnostics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,113 @@
+package dev.concordat.participant.internal.jdbc.branch;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.protocol.BranchId;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The database transaction of a branch, with its name and its slot. Used by one thread at a time: the one that works in
+ * the transaction.
+ */
+public final class BranchTransaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BranchTransaction.class);
+
+    private final BranchStart start;
+    private final Location location;
+    private final @Nullable BranchKey callerKey;
+    private final SlotAllocator.Slot slot;
+    private final OpenBranch open;
+
+    /**
+     * The database in which a branch runs.
+     *
+     * @param tag suffix of the database's branch ids; null if there is no other database
+     * @param replica whether the connection reached a standby, where phase two could not finish the branch
+     */
+    public record Location(PreparedBranches branches, @Nullable String tag, boolean replica) {}
+
+    /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
+    public BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
+        this.start = start;
+        this.location = location;
+        this.callerKey = location.tag() == null
+                ? null
+                : registry.callerAssignedId(start.key().branch(), location.tag())
+                        .map(start.key()::withBranch)
+                        .orElse(null);
+        this.open = location.branches().store().open(start);
+        this.slot = slot;
+        slot.markAssigned();
+    }
+
+    /** Assigns a branch id to the local transaction that begins in this scope. */
+    public static BranchId open(BranchRegistry registry, @Nullable String tag) {
+        return tag == null ? registry.openLocal() : registry.openLocalIn(tag);
+    }
+
+    public BranchKey key() {
+        return start.key();
+    }
+
+    public DriverView driver() {
+        return start.driver();
+    }
+
+    PreparedBranches branches() {
+        return location.branches();
+    }
+
+    /** Returns the dialect's side of the transaction, which observes its statements. */
+    public OpenBranch openBranch() {
+        return open;
+    }
+
+    /** Stops monitoring the transaction and releases its slot, as no more work follows. */
+    public void onEnd() {
+        open.onEnd();
+        slot.onEnd();
+    }
+
+    /**
+     * Describes a conflict with rows of another branch of the same global transaction, if any. Call it just before the
+     * rollback, while the locks can still be inspected.
+     */
+    public Optional<String> describeSelfConflict() {
+        try {
+            return branches().describeSelfConflict(key(), start.session().backend());
+        } catch (RuntimeException e) {
+            // The check only improves an error message.
+            LOG.debug(
+                    "Could not determine whether a branch conflicted with"
+                            + " another branch's rows, transaction={}, branch={}",
+                    key().transaction(),
+                    key().branch(),
+                    e);
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Commits the transaction if it wrote nothing, and otherwise prepares it. On any failure it is rolled back and
+     * refused.
+     *
+     * @param timeLeft time until the deadline, never negative
+     */
+    public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
+        open.onEnd();
+        try {
+            return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica()).vote(connection, timeLeft);
+        } finally {
+            slot.onEnd();
+        }
+    }
+}

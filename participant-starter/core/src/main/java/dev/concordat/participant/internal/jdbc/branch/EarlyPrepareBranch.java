@@ -1,0 +1,113 @@
+package dev.concordat.participant.internal.jdbc.branch;
+
+import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A local transaction that is a separate branch and votes as soon as it ends (early prepare). */
+public final class EarlyPrepareBranch extends LocalBranch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyPrepareBranch.class);
+
+    private final Connection connection;
+    private final DeferredCallbacks callbacks;
+
+    private EarlyPrepareBranch(
+            BranchScope scope,
+            BranchId id,
+            BranchTransaction transaction,
+            Connection connection,
+            DeferredCallbacks callbacks) {
+        super(scope, id, transaction);
+        this.connection = connection;
+        this.callbacks = callbacks;
+    }
+
+    /** Begins the transaction on the connection. If that fails, the branch is refused. */
+    public static EarlyPrepareBranch begin(
+            BranchScope scope, BranchTransaction transaction, Connection connection, DeferredCallbacks callbacks)
+            throws SQLException {
+        BranchId id = transaction.key().branch();
+        try {
+            transaction.openBranch().begin(connection);
+        } catch (SQLException | RuntimeException e) {
+            transaction.onEnd();
+            scope.branches().recordVote(id, Vote.REFUSED, LocalWorkResolver.current(), "it could not be started: " + e);
+            throw e;
+        }
+        return new EarlyPrepareBranch(scope, id, transaction, connection, callbacks);
+    }
+
+    @Override
+    public Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public void commit() throws SQLException {
+        BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
+        if (result.endedExternally()) {
+            setRollbackOnly();
+        }
+        LocalWork work = LocalWorkResolver.current();
+        scope().branches().recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());
+        if (result.vote() != Vote.PREPARED) {
+            rethrow(result.failure());
+            return;
+        }
+        callbacks.defer(key());
+        transaction().branches().repeatedCallHint().recordPrepared(key().transaction(), work.definition());
+        if (result.failure() == null) {
+            LOG.debug("Branch prepared, transaction={}, branch={}", key().transaction(), id());
+        } else {
+            LOG.warn(
+                    "The response to PREPARE was lost, but the branch is prepared, transaction={}, branch={}",
+                    key().transaction(),
+                    key().branch(),
+                    result.failure());
+        }
+    }
+
+    @Override
+    public void rollBack() throws SQLException {
+        transaction().describeSelfConflict().ifPresent(scope()::setHint);
+        try {
+            transaction().openBranch().rollBack(connection);
+        } finally {
+            onConnectionLost();
+        }
+    }
+
+    /**
+     * A transaction that has only read is rolled back without counting as missing work. One that only seems to have
+     * read votes, so that the writes of its queries are kept.
+     */
+    @Override
+    public void onCloseWhileOpen() throws SQLException {
+        switch (transaction().openBranch().uncommittedWork(connection)) {
+            case WRITTEN -> rollBack();
+            case UNKNOWN -> commit();
+            case READ -> {
+                try {
+                    transaction().openBranch().rollBack(connection);
+                } finally {
+                    transaction().onEnd();
+                    scope().branches().recordReadOnlyClose(id());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void onConnectionLost() {
+        transaction().onEnd();
+        recordRollback();
+    }
+}

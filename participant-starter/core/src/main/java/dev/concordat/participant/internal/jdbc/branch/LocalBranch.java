@@ -1,0 +1,134 @@
+package dev.concordat.participant.internal.jdbc.branch;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/** A local transaction of the application inside a global transaction, as seen by its connection. */
+public abstract class LocalBranch {
+
+    private final BranchScope scope;
+    private final BranchId id;
+    private final BranchTransaction transaction;
+
+    /** {@code id} is the id under which the scope's branch registry lists this transaction. */
+    public LocalBranch(BranchScope scope, BranchId id, BranchTransaction transaction) {
+        this.scope = scope;
+        this.id = id;
+        this.transaction = transaction;
+    }
+
+    public final BranchScope scope() {
+        return scope;
+    }
+
+    public final BranchId id() {
+        return id;
+    }
+
+    public final BranchKey key() {
+        return transaction.key();
+    }
+
+    public final BranchTransaction transaction() {
+        return transaction;
+    }
+
+    /** Returns the connection that executes this transaction's statements. */
+    public abstract Connection connection();
+
+    /**
+     * Ends the local transaction by voting, or by keeping its work in the held transaction.
+     *
+     * @throws SQLException on failure; the transaction is then rolled back, and the branch is refused
+     */
+    public abstract void commit() throws SQLException;
+
+    /** Rolls back at the application's request. */
+    public abstract void rollBack() throws SQLException;
+
+    /**
+     * Called when the connection is closed with the transaction still open, as happens for reads outside a local
+     * transaction when auto-commit is off.
+     */
+    public abstract void onCloseWhileOpen() throws SQLException;
+
+    /** Called when the connection is lost. */
+    public abstract void onConnectionLost();
+
+    /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
+    public void inspectSql(@Nullable String sql) throws SQLException {
+        if (sql != null) {
+            SpringBatchGuard.check(scope, sql);
+        }
+        transaction.openBranch().inspectSql(sql);
+    }
+
+    /** Called before a statement is sent. {@link #afterStatement} follows, whether or not the statement succeeds. */
+    public void beforeStatement(Statement statement) throws SQLException {
+        transaction.openBranch().beforeStatement(statement);
+    }
+
+    /** Records that no statement is in flight. */
+    public void afterStatement() {
+        transaction.openBranch().afterStatement();
+    }
+
+    /** Whether the database transaction was open and has since ended. */
+    public boolean hasEnded() {
+        return transaction.openBranch().hasEnded();
+    }
+
+    /** Records that the driver's connection was unwrapped. */
+    public final void onUnwrap() {
+        transaction.openBranch().onUnwrap();
+    }
+
+    /** Records that the server reported written rows. */
+    public final void markWritten() {
+        transaction.openBranch().markWritten();
+    }
+
+    /** Returns the exception to throw for a failed statement. */
+    public final Exception translateFailure(SQLException e) {
+        return transaction.openBranch().translateFailure(e);
+    }
+
+    /**
+     * Handles a database transaction that ended unexpectedly with an unknown outcome: the global transaction must not
+     * commit.
+     */
+    public BranchRefusedException onEndedExternally() {
+        transaction.onEnd();
+        setRollbackOnly();
+        scope.branches().recordVote(id, Vote.REFUSED);
+        return Refusals.endedExternally(key());
+    }
+
+    public final void setRollbackOnly() {
+        scope.branches()
+                .setRollbackOnly(
+                        "ended-elsewhere", "the local transaction of branch " + key().branch() + " was ended by SQL");
+    }
+
+    public final void recordRollback() {
+        scope.branches().recordRollback(id, LocalWorkResolver.current());
+    }
+
+    /** Rethrows the failure, if any, of the operation that the application requested. */
+    static void rethrow(@Nullable Exception problem) throws SQLException {
+        if (problem instanceof SQLException failed) {
+            throw failed;
+        } else if (problem instanceof RuntimeException failed) {
+            throw failed;
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.concordat.participant.internal.jdbc.branch;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+
+/** Rejects a Spring Batch step that saves its progress in a branch. Steps whose job repository is elsewhere can be branches. */
+final class SpringBatchGuard {
+
+    private static final String REASON =
+            "a Spring Batch job cannot run inside a global transaction: a step saves its progress in"
+                    + " the transaction of each chunk, which as a branch stays invisible to the job repository until the decision. Launch the"
+                    + " job outside it (GlobalTransactionContext.outside), and begin one per item or chunk with"
+                    + " @GlobalTransactional(propagation = REQUIRES_NEW)";
+
+    private SpringBatchGuard() {}
+
+    /** Checks a statement of a branch. Spring Batch catches the exception, so the transaction also becomes rollback-only. */
+    static void check(BranchScope scope, String sql) {
+        if (sql.startsWith("UPDATE ")
+                && sql.contains("STEP_EXECUTION")
+                && isCalledFrom("org.springframework.batch.core.repository.")
+                && isCalledFrom("org.springframework.batch.core.step.")) {
+            scope.branches().setRollbackOnly("vote-refused", REASON);
+            throw new BranchRefusedException(scope.transaction(), REASON, null);
+        }
+    }
+
+    private static boolean isCalledFrom(String prefix) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(prefix)));
+    }
+}

@@ -1,0 +1,181 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.database.Databases.Location;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Enlists the local transactions of one DataSource as branches, and holds the state that its connections share.
+ * Thread-safe.
+ */
+public final class BranchEnlistment {
+
+    private final Supplier<BranchSettings> settings;
+    private final Supplier<Databases> databases;
+    private final Supplier<DeferredCallbacks> callbacks;
+    private final Supplier<OutsideWrites> outsideWrites;
+    private final IndependentPackages independentPackages;
+    private final Dialects dialects = new Dialects();
+
+    /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
+    public BranchEnlistment(
+            Supplier<BranchSettings> settings, Supplier<Databases> databases, Supplier<DeferredCallbacks> callbacks) {
+        this(settings, databases, callbacks, OutsideWrites::allowed);
+    }
+
+    /** Also takes the policy for writes outside any global transaction. */
+    public BranchEnlistment(
+            Supplier<BranchSettings> settings,
+            Supplier<Databases> databases,
+            Supplier<DeferredCallbacks> callbacks,
+            Supplier<OutsideWrites> outsideWrites) {
+        this(settings, databases, callbacks, outsideWrites, IndependentPackages.DEFAULTS);
+    }
+
+    /** Also takes the packages whose transactions are never branches. */
+    public BranchEnlistment(
+            Supplier<BranchSettings> settings,
+            Supplier<Databases> databases,
+            Supplier<DeferredCallbacks> callbacks,
+            Supplier<OutsideWrites> outsideWrites,
+            IndependentPackages independentPackages) {
+        this.independentPackages = independentPackages;
+        this.outsideWrites = SingletonSupplier.of(outsideWrites);
+        this.settings = SingletonSupplier.of(settings);
+        this.databases = databases;
+        this.callbacks = callbacks;
+    }
+
+    IndependentPackages independentPackages() {
+        return independentPackages;
+    }
+
+    DriverView driver(Connection connection) throws SQLException {
+        return dialects.of(connection).driver(connection);
+    }
+
+    /** Returns the participating databases' branches, for rules that depend on their catalogs. */
+    List<BranchStore> stores() {
+        return databases.get().all().stream()
+                .map(database -> database.resource().branches().store())
+                .toList();
+    }
+
+    OutsideWrites outsideWrites() {
+        return outsideWrites.get();
+    }
+
+    /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
+    boolean mayHold(BranchScope scope) {
+        return scope.prepareMode() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
+    }
+
+    /**
+     * Opens a branch on the application's {@code connection}, unless it joins a held transaction, which has its own.
+     */
+    LocalBranch newBranch(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
+            throws SQLException {
+        try {
+            return open(scope, connection, driver, applicationConnection);
+        } catch (BranchRefusedException refused) {
+            scope.branches().recordRefusal();
+            throw refused;
+        }
+    }
+
+    private LocalBranch open(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
+            throws SQLException {
+        if (scope.timeLeft().isZero()) {
+            throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+        }
+        Location.Found location = locate(scope, connection);
+        String refusal = location.database().admission().refusal(scope);
+        if (refusal != null) {
+            throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
+        }
+        HeldTransactions held = location.database().resource().held();
+        boolean readOnly = driver.isReadOnly(connection);
+        boolean joinsHeld = mayHold(scope) && held.holds(scope.transaction());
+        SlotAllocator.Slot slot = readOnly || joinsHeld ? SlotAllocator.noSlot() : claimSlot(scope, location);
+        try {
+            // A read-only transaction with no earlier held work to read does not need to hold a connection.
+            if (joinsHeld || (mayHold(scope) && !readOnly)) {
+                return held.begin(
+                        scope, location.tag(), applicationConnection, heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
+            }
+            return EarlyPrepareBranch.begin(
+                    scope, newTransaction(scope, location, driver, readOnly, slot), connection, callbacks.get());
+        } finally {
+            slot.releaseIfUnassigned();
+        }
+    }
+
+    private BranchTransaction newTransaction(
+            BranchScope scope, Location.Found location, DriverView driver, boolean readOnly, SlotAllocator.Slot slot) {
+        BranchKey key = scope.key(BranchTransaction.open(scope.branches(), location.tag()));
+        BranchSettings currentSettings = settings.get();
+        return new BranchTransaction(
+                scope.branches(),
+                new BranchStart(
+                        currentSettings.owner(),
+                        key,
+                        driver,
+                        location.metadata(),
+                        currentSettings.lockTimeout(),
+                        scope.timeLeft(),
+                        readOnly,
+                        currentSettings.waits()),
+                new BranchTransaction.Location(location.database().resource().branches(), location.tag(), location.isReplica()),
+                slot);
+    }
+
+    private static SlotAllocator.Slot claimSlot(BranchScope scope, Location.Found location) {
+        return location.database()
+                .resource()
+                .slots()
+                .claim(
+                        location.metadata().database(),
+                        scope.transaction(),
+                        scope.branches().priorBranchCount(),
+                        scope.timeLeft());
+    }
+
+    /**
+     * Finds the connection's database. Refuses a branch that phase two could not finish, because it would stay prepared
+     * regardless of the decision.
+     */
+    private Location.Found locate(BranchScope scope, Connection connection) throws SQLException {
+        Location location = databases.get().locate(connection);
+        if (location instanceof Location.Found found) {
+            return found;
+        }
+        String reason = ((Location.NotFound) location).reason();
+        scope.branches().setRollbackOnly("vote-refused", reason);
+        throw new BranchRefusedException(scope.transaction(), reason, null);
+    }
+
+    /** Whether statements outside a local transaction are prevented from writing. */
+    boolean blocksAutoCommitWrites() {
+        return !settings.get().allowAutoCommitWrites();
+    }
+}

@@ -1,0 +1,29 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.protocol.PrepareMode;
+import java.time.Duration;
+
+/**
+ * Settings that control how local transactions become branches.
+ *
+ * @param owner cluster and participant
+ * @param lockTimeout maximum lock wait inside a branch, unless the session sets its own; zero means no limit
+ * @param allowAutoCommitWrites whether writes outside a local transaction are allowed, although they commit immediately
+ * @param prepare when local transactions are prepared, unless the initiator requests a conversation
+ * @param waits receives the lock waits of branches, for deadlock detection
+ */
+public record BranchSettings(
+        Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites, PrepareMode prepare, WaitReporter waits) {
+
+    /** Creates settings without deadlock detection. */
+    public BranchSettings(Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites, PrepareMode prepare) {
+        this(owner, lockTimeout, allowAutoCommitWrites, prepare, WaitReporter.NONE);
+    }
+
+    /** Creates settings that prepare each local transaction when it ends. */
+    public BranchSettings(Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites) {
+        this(owner, lockTimeout, allowAutoCommitWrites, PrepareMode.ON_RETURN);
+    }
+}

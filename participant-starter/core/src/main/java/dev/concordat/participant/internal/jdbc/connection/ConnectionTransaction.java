@@ -1,0 +1,276 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current local transaction of one {@link EnlistingConnection}: enlists it as a branch at its first operation, and
+ * ends that branch on commit, rollback or close.
+ */
+final class ConnectionTransaction {
+
+    /** Represents a query that the driver sends implicitly. */
+    private static final String ANY_QUERY = "select 1";
+
+    private final BranchEnlistment enlistment;
+    private final SessionGuard guard;
+    private final TargetConnection target;
+    private final UnenlistedWork unenlisted;
+    private final IndependentTransactionDetector detector;
+    private @Nullable LocalBranch branch;
+    private boolean independent;
+    private boolean commitFailed;
+
+    ConnectionTransaction(
+            BranchEnlistment enlistment,
+            SessionGuard guard,
+            TargetConnection target,
+            UnenlistedWork unenlisted,
+            IndependentTransactionDetector detector) {
+        this.enlistment = enlistment;
+        this.guard = guard;
+        this.target = target;
+        this.unenlisted = unenlisted;
+        this.detector = detector;
+    }
+
+    /** Returns the open branch, or null if the local transaction is not enlisted. */
+    @Nullable
+    LocalBranch branch() {
+        return branch;
+    }
+
+    boolean isIndependent() {
+        return independent;
+    }
+
+    private Connection connection() {
+        return target.current();
+    }
+
+    /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
+    void beforeOperation(@Nullable String sql) throws SQLException {
+        Optional<BranchScope> scope = BranchScope.current();
+        if (branch == null
+                && sql != null
+                && scope.isPresent()
+                && enlistment.mayHold(scope.get())
+                && guard.driver().rules().traits(sql).setsSessionState()) {
+            target.markSessionModified();
+        }
+        LocalBranch current = branch;
+        if (current != null) {
+            requireSameSession(current);
+            if (current.hasEnded()) {
+                branch = null;
+                throw current.onEndedExternally();
+            }
+            if (scope.isEmpty() || scope.get() != current.scope()) {
+                throw Refusals.foreignStatement(current.key());
+            }
+            current.inspectSql(sql);
+        } else if (scope.isEmpty() || independent) {
+            unenlisted.applyWritePolicy();
+        } else if (connection().getAutoCommit()) {
+            unenlisted.guardAutoCommit(scope.get(), sql);
+        } else {
+            begin(scope.get(), sql);
+        }
+    }
+
+    /** Enlists early in a conversation, because the statement must be created on the connection of the held transaction. */
+    void beforeCreateStatement() throws SQLException {
+        if (branch == null) {
+            Optional<BranchScope> scope = BranchScope.current();
+            if (scope.isPresent()
+                    && enlistment.mayHold(scope.get())
+                    && !connection().getAutoCommit()) {
+                beforeOperation(null);
+            }
+        }
+    }
+
+    void beforeImplicitBegin() throws SQLException {
+        if (branch == null
+                && BranchScope.current().isPresent()
+                && !connection().getAutoCommit()
+                && guard.driver().beginsExplicitly()) {
+            beforeOperation(ANY_QUERY);
+        }
+    }
+
+    /** Sets up the branch or the read-only guard now, because further work may bypass this wrapper. */
+    void onUnwrap() throws SQLException {
+        target.markUnwrapped();
+        beforeOperation(null);
+        if (branch instanceof HeldWork) {
+            throw Refusals.unwrapInConversation(branch.key().transaction());
+        }
+        if (branch != null) {
+            branch.onUnwrap();
+        }
+    }
+
+    private void begin(BranchScope scope, @Nullable String sql) throws SQLException {
+        if (detector.isIndependent()) {
+            independent = true;
+            return;
+        }
+        if (scope.isReadOnly()) {
+            unenlisted.guardReadOnlyCall(scope, sql);
+            return;
+        }
+        if (sql != null && guard.driver().rules().precedesTransaction(sql)) {
+            return;
+        }
+        LocalBranch opened = enlistment.newBranch(scope, connection(), guard.driver(), target);
+        if (opened instanceof HeldWork) {
+            target.switchTo(opened.connection());
+        }
+        branch = opened;
+        opened.inspectSql(sql);
+    }
+
+    /** Rolls back both sessions and marks the global transaction rollback-only if a branch has changed its session. */
+    void requireSameSession(LocalBranch current) throws SQLException {
+        DriverView original = current.transaction().driver();
+        if (original.isSessionOf(connection())) {
+            return;
+        }
+        current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
+        current.transaction().openBranch().rollBack(connection());
+        throw Refusals.sessionSwitched(current.key().transaction());
+    }
+
+    /** Fails if the last statement has ended the local transaction of the branch. */
+    void requireStillOpen(LocalBranch current, DriverView.State before) throws SQLException {
+        boolean wasOpen = before == DriverView.State.OPEN || before == DriverView.State.FAILED;
+        if (wasOpen && guard.driver().state() == DriverView.State.IDLE) {
+            branch = null;
+            throw current.onEndedExternally();
+        }
+    }
+
+    void setAutoCommit(boolean on) throws SQLException {
+        if (on && isClosedByFailedCommit()) {
+            return;
+        }
+        if (on && branch != null) {
+            commit();
+        }
+        if (!on) {
+            unenlisted.applyWritePolicy();
+        }
+        connection().setAutoCommit(on);
+        independent = false;
+    }
+
+    void commit() throws SQLException {
+        if (branch == null
+                && guard.cachedDriver() != null
+                && !connection().getAutoCommit()
+                && guard.driver().state() != DriverView.State.IDLE) {
+            // Work on the unwrapped driver connection has bypassed this wrapper.
+            beforeOperation(null);
+        }
+        LocalBranch ending = branch;
+        branch = null;
+        if (ending == null) {
+            independent = false;
+            unenlisted.beforeCommit();
+            connection().commit();
+            return;
+        }
+        try {
+            ending.commit();
+        } catch (SQLException | RuntimeException e) {
+            commitFailed = true;
+            throw e;
+        } finally {
+            afterBranch(ending);
+        }
+    }
+
+    /**
+     * HikariCP closes a connection on some errors of PREPARE, such as 0A000. The transaction is over by then, and a failure
+     * of the caller's cleanup would replace the exception that explains why.
+     */
+    private boolean isClosedByFailedCommit() throws SQLException {
+        return commitFailed && branch == null && connection().isClosed();
+    }
+
+    void rollback() throws SQLException {
+        LocalBranch ended = branch;
+        branch = null;
+        if (ended == null) {
+            independent = false;
+            if (!isClosedByFailedCommit()) {
+                connection().rollback();
+            }
+            return;
+        }
+        try {
+            ended.rollBack();
+        } finally {
+            afterBranch(ended);
+        }
+    }
+
+    void close() throws SQLException {
+        try {
+            LocalBranch open = branch;
+            if (open != null && !connection().isClosed()) {
+                branch = null;
+                try {
+                    open.onCloseWhileOpen();
+                } finally {
+                    afterBranch(open);
+                }
+            }
+            guard.resetBeforeClose();
+        } finally {
+            onConnectionLost();
+            connection().close();
+        }
+    }
+
+    void abort(Executor executor) throws SQLException {
+        boolean inOwnBranch = branch instanceof EarlyPrepareBranch;
+        onConnectionLost();
+        if (inOwnBranch) {
+            ConnectionCleanup.discard(connection());
+        } else {
+            connection().abort(executor);
+        }
+    }
+
+    private void onConnectionLost() throws SQLException {
+        LocalBranch ended = branch;
+        branch = null;
+        independent = false;
+        if (ended != null) {
+            ended.onConnectionLost();
+            afterBranch(ended);
+        }
+    }
+
+    /**
+     * Resets the connection after its local transaction has ended. A held transaction keeps the physical connection.
+     */
+    private void afterBranch(LocalBranch ended) throws SQLException {
+        independent = false;
+        if (ended instanceof HeldWork) {
+            target.switchToLazyConnection();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+
+/**
+ * The JDBC connection that the application sees. It forwards transaction control to {@link ConnectionTransaction}, which
+ * turns local transactions into branches, and statement executions to {@link StatementInterceptor}.
+ */
+public final class EnlistingConnection extends InterceptingConnection implements ConnectionProxy {
+
+    private final TargetConnection target;
+    private final IndependentTransactionDetector detector;
+    private final ConnectionTransaction transaction;
+    private final StatementInterceptor interceptor;
+
+    /** {@code replacements} is used after the connection has been transferred to a held transaction. */
+    public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
+        SessionGuard guard = new SessionGuard(delegate, enlistment, this::isEnlisted);
+        UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment);
+        this.target = new TargetConnection(guard, replacements);
+        this.detector = new IndependentTransactionDetector(enlistment);
+        this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
+        this.interceptor = new StatementInterceptor(transaction, guard, unenlisted);
+    }
+
+    private boolean isEnlisted() {
+        return transaction.branch() != null;
+    }
+
+    @Override
+    Connection delegate() {
+        return target.current();
+    }
+
+    StatementInterceptor interceptor() {
+        return interceptor;
+    }
+
+    /** Code of the independent packages took this connection from the DataSource itself, and manages its transactions. */
+    void markAcquiredByIndependentCode() {
+        detector.markAcquiredByIndependentCode();
+    }
+
+    @Override
+    public void setAutoCommit(boolean enabled) throws SQLException {
+        transaction.setAutoCommit(enabled);
+    }
+
+    @Override
+    public void commit() throws SQLException {
+        transaction.commit();
+    }
+
+    @Override
+    public void rollback() throws SQLException {
+        transaction.rollback();
+    }
+
+    @Override
+    public void close() throws SQLException {
+        transaction.close();
+    }
+
+    @Override
+    public void abort(Executor executor) throws SQLException {
+        transaction.abort(executor);
+    }
+
+    @Override
+    public void setReadOnly(boolean enabled) throws SQLException {
+        target.setReadOnly(enabled);
+    }
+
+    @Override
+    public void setSchema(String schema) throws SQLException {
+        target.recordSchema(schema);
+        if (transaction.branch() instanceof HeldWork work) {
+            throw Refusals.schemaChangeInConversation(work.key().transaction());
+        }
+        super.setSchema(schema);
+    }
+
+    @Override
+    public void setCatalog(String catalog) throws SQLException {
+        target.markSessionModified();
+        super.setCatalog(catalog);
+    }
+
+    @Override
+    public Savepoint setSavepoint() throws SQLException {
+        statementConnection();
+        beforeImplicitBegin();
+        Savepoint[] created = new Savepoint[1];
+        runSavepointOperation(() -> created[0] = super.setSavepoint());
+        return created[0];
+    }
+
+    @Override
+    public Savepoint setSavepoint(String name) throws SQLException {
+        statementConnection();
+        beforeImplicitBegin();
+        Savepoint[] created = new Savepoint[1];
+        runSavepointOperation(() -> created[0] = super.setSavepoint(name));
+        return created[0];
+    }
+
+    @Override
+    public void rollback(Savepoint savepoint) throws SQLException {
+        if (transaction.branch() instanceof HeldWork work) {
+            work.onRollback();
+        }
+        runSavepointOperation(() -> super.rollback(savepoint));
+    }
+
+    @Override
+    public void releaseSavepoint(Savepoint savepoint) throws SQLException {
+        runSavepointOperation(() -> super.releaseSavepoint(savepoint));
+    }
+
+    private void runSavepointOperation(HeldWork.SqlAction sqlAction) throws SQLException {
+        if (transaction.branch() instanceof HeldWork work) {
+            work.runExclusively(sqlAction);
+        } else {
+            sqlAction.run();
+        }
+    }
+
+    @Override
+    public Connection getTargetConnection() {
+        try {
+            transaction.onUnwrap();
+        } catch (SQLException e) {
+            throw new IllegalStateException("Could not set up the connection for direct use of the driver", e);
+        }
+        return delegate();
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+        if (!type.isInstance(this)) {
+            transaction.onUnwrap();
+        }
+        return super.unwrap(type);
+    }
+
+    @Override
+    public DatabaseMetaData getMetaData() throws SQLException {
+        DatabaseMetaData metadata = super.getMetaData();
+        return (DatabaseMetaData) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DatabaseMetaData.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getConnection")) {
+                        return this;
+                    }
+                    if (method.getReturnType() == ResultSet.class) {
+                        beforeImplicitBegin();
+                    }
+                    try {
+                        return method.invoke(metadata, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
+    }
+
+    @Override
+    <S extends Statement> S intercept(Class<S> type, S statement, @Nullable String sql) {
+        if (transaction.branch() instanceof HeldWork work) {
+            work.trackStatement(statement);
+        }
+        return InterceptingStatement.wrap(type, this, statement, sql);
+    }
+
+    @Override
+    Connection statementConnection() throws SQLException {
+        transaction.beforeCreateStatement();
+        return delegate();
+    }
+
+    @Override
+    void beforeImplicitBegin() throws SQLException {
+        transaction.beforeImplicitBegin();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+
+/** A DataSource whose connections enlist their local transactions as branches. Everything else is delegated. */
+public final class EnlistingDataSource extends DelegatingDataSource {
+
+    private final BranchEnlistment enlistment;
+    private final LazyConnectionDataSourceProxy lazyDataSource = new LazyConnectionDataSourceProxy();
+
+    /** Wraps the application's DataSource. */
+    public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
+        super(target);
+        this.enlistment = enlistment;
+        lazyDataSource.setTargetDataSource(target);
+        // Otherwise the proxy would fetch a connection to detect these defaults, and none may be available then.
+        lazyDataSource.setDefaultAutoCommit(true);
+        lazyDataSource.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
+        // global transaction.
+        ContextSnapshot.markCurrentTaskParticipating();
+        return wrap(super.getConnection(), lazyDataSource::getConnection);
+    }
+
+    @Override
+    public Connection getConnection(String username, String password) throws SQLException {
+        ContextSnapshot.markCurrentTaskParticipating();
+        return wrap(super.getConnection(username, password), () -> lazyDataSource.getConnection(username, password));
+    }
+
+    /**
+     * Checks whether this DataSource's connections enlist, by acquiring and releasing one.
+     *
+     * @throws SQLException if no connection can be acquired
+     */
+    public static boolean providesEnlistingConnections(DataSource dataSource) throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            return connection.isWrapperFor(EnlistingConnection.class);
+        }
+    }
+
+    /** Returns whether the connection comes from a DataSource that participates. */
+    public static boolean enlists(Connection connection) throws SQLException {
+        return connection.isWrapperFor(EnlistingConnection.class);
+    }
+
+    /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
+    private Connection wrap(Connection connection, ConnectionSupplier replacements) throws SQLException {
+        boolean alreadyWrapped = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
+                && connection.isWrapperFor(EnlistingConnection.class);
+        if (alreadyWrapped) {
+            return connection;
+        }
+        EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
+        if (BranchScope.current().isPresent()
+                && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
+            enlisting.markAcquiredByIndependentCode();
+        }
+        return enlisting;
+    }
+}

@@ -1,0 +1,45 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.context.TccCalls;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a connection's local transaction commits independently of the global transaction. */
+final class IndependentTransactionDetector {
+
+    private final BranchEnlistment enlistment;
+    private final Optional<LocalTransactions.LocalTransaction> acquiredIn = LocalTransactions.innermost();
+    private boolean acquiredByIndependentCode;
+    private LocalTransactions.@Nullable LocalTransaction tccTry;
+
+    /** Must be called on the thread that acquires the connection, whose Spring transaction it records. */
+    IndependentTransactionDetector(BranchEnlistment enlistment) {
+        this.enlistment = enlistment;
+    }
+
+    void markAcquiredByIndependentCode() {
+        acquiredByIndependentCode = true;
+    }
+
+    /**
+     * Uses the Spring transaction in which the connection was acquired, or else the current one. The order in which
+     * connections were acquired never decides.
+     */
+    boolean isIndependent() {
+        Optional<LocalTransactions.LocalTransaction> transaction =
+                acquiredIn.filter(LocalTransactions.LocalTransaction::isActive).or(LocalTransactions::innermost);
+        return transaction.map(this::isIndependentIn).orElse(false)
+                || (acquiredByIndependentCode
+                        && enlistment.independentPackages().isCaller())
+                || HibernateIsolatedWork.isActive();
+    }
+
+    /** A TCC try commits only the connection that inserted its record. Work on any other one is an ordinary branch. */
+    private boolean isIndependentIn(LocalTransactions.LocalTransaction transaction) {
+        if (transaction.isTccTry() && TccCalls.isBeginningTry()) {
+            tccTry = transaction;
+        }
+        return transaction.isTccTry() ? transaction.equals(tccTry) : transaction.isIndependent();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.ExemptWrites;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the policy for writes to a participating DataSource outside any global transaction. No check runs until the
+ * application is ready, so schema creation and initial data are exempt. Thread-safe.
+ */
+public final class OutsideWrites {
+
+    /** The policy for such writes. */
+    public enum Mode {
+        /** Writes are allowed and not checked. */
+        ALLOW,
+        /** Writes are allowed, and each call site that writes is logged once. */
+        WARN,
+        /** The server rejects the writes. */
+        REFUSE
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutsideWrites.class);
+    private static final int MAX_SITES = 1_000;
+    private static final Duration LOG_INTERVAL = Duration.ofDays(1);
+
+    private final Mode mode;
+    private final CallSites sites;
+    private final ExpiringCache<String, Boolean> warned;
+    private final ExpiringCache<String, Long> commitCounts;
+    private volatile boolean ready;
+
+    /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
+    public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos) {
+        this.mode = mode;
+        this.sites = sites;
+        this.warned = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
+        this.commitCounts = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
+    }
+
+    /** Returns a policy that allows all writes. */
+    public static OutsideWrites allowed() {
+        return new OutsideWrites(Mode.ALLOW, new CallSites(List.of()), () -> 0);
+    }
+
+    /** Starts applying the policy. */
+    public void onApplicationReady() {
+        ready = true;
+    }
+
+    /** Whether the session has to be read-only. */
+    boolean areRefused() {
+        return applies(Mode.REFUSE);
+    }
+
+    private boolean applies(Mode policy) {
+        return ready && mode == policy && !ExemptWrites.areActive();
+    }
+
+    /** Replaces the server's read-only error with an explanation, if the policy has caused it. */
+    SQLException translateFailure(SQLException failure) {
+        return areRefused()
+                ? new SQLException(
+                        "A write outside of any global transaction is refused because"
+                                + " concordat.participant.writes-outside=refuse. Call it from a @GlobalTransactional"
+                                + " method, or set that property to warn or allow, which commits such writes"
+                                + " independently, at "
+                                + sites.find(),
+                        failure.getSQLState(),
+                        failure)
+                : failure;
+    }
+
+    /** Called when the driver reports that a statement has written. */
+    void onWrite() {
+        if (applies(Mode.WARN)) {
+            warn(sites.find());
+        }
+    }
+
+    /**
+     * Called before the commit of a local transaction that is not known to have written. Queries the server, with
+     * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
+     */
+    void beforeCommit(Connection connection, DriverView driver) throws SQLException {
+        if (!applies(Mode.WARN)) {
+            return;
+        }
+        String site = sites.find();
+        if (warned.get(site).isPresent()) {
+            return;
+        }
+        long count = commitCounts.get(site).orElse(0L) + 1;
+        commitCounts.put(site, count);
+        if (Long.bitCount(count) == 1 && driver.hasWritten(connection)) {
+            warn(site);
+        }
+    }
+
+    private void warn(String site) {
+        if (warned.putIfAbsent(site, true)) {
+            LOG.warn(
+                    "A write outside of any global transaction is committed independently. If that"
+                            + " is intended, set concordat.participant.writes-outside=allow, at={}",
+                    site);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the session behind one application connection, and makes it read-only where it must not write. */
+final class SessionGuard {
+
+    private final BranchEnlistment enlistment;
+    private final BooleanSupplier inBranch;
+    private Connection connection;
+    private @Nullable DriverView driver;
+    private @Nullable ReadOnlySession readOnly;
+
+    SessionGuard(Connection connection, BranchEnlistment enlistment, BooleanSupplier inBranch) {
+        this.connection = connection;
+        this.enlistment = enlistment;
+        this.inBranch = inBranch;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    /** Continues with another connection, whose session is unknown. */
+    void switchTo(Connection other) {
+        connection = other;
+        driver = null;
+        readOnly = null;
+    }
+
+    /** Resolves the driver view on first use, so that a lazy connection is not fetched just to inspect it. */
+    DriverView driver() throws SQLException {
+        detectSessionSwitch();
+        DriverView cached = driver;
+        if (cached == null) {
+            cached = enlistment.driver(connection);
+            driver = cached;
+        }
+        return cached;
+    }
+
+    /** Returns the driver view if the connection has been used. */
+    @Nullable
+    DriverView cachedDriver() {
+        return driver;
+    }
+
+    /** Drops the cached state of a session that a driver wrapper has left. A branch stays with its original session. */
+    private void detectSessionSwitch() throws SQLException {
+        if (!inBranch.getAsBoolean() && driver != null && !driver.isSessionOf(connection)) {
+            ReadOnlySession previous = readOnly;
+            readOnly = null;
+            driver = enlistment.driver(connection);
+            if (previous != null) {
+                previous.disableInPreviousSession();
+            }
+        }
+    }
+
+    boolean isEnabled() {
+        return readOnly != null && readOnly.isEnabled();
+    }
+
+    boolean wasDisabledExternally() {
+        return readOnly != null && readOnly.wasDisabledExternally();
+    }
+
+    /** Makes the session read-only. */
+    void enable() throws SQLException {
+        detectSessionSwitch();
+        if (readOnly == null) {
+            readOnly = driver().readOnlySession(connection);
+        }
+        readOnly.enable();
+    }
+
+    /** Makes a transaction that begins now read-only. A session setting would apply only to later ones. */
+    void enableForTransaction() throws SQLException {
+        DriverView.State state = driver().state();
+        if (state != DriverView.State.OPEN && state != DriverView.State.FAILED) {
+            driver().readOnlySession(connection).enableForTransaction();
+        }
+    }
+
+    void disable() throws SQLException {
+        detectSessionSwitch();
+        if (readOnly != null) {
+            ConnectionCleanup.cleanUp(connection, readOnly::disable);
+        }
+    }
+
+    /** Forwards the application's call; {@code unwrapped} is whether statements may bypass the wrapper. */
+    void setReadOnly(boolean requested, boolean unwrapped) throws SQLException {
+        if (readOnly != null && !unwrapped && connection.getAutoCommit()) {
+            // A wrapper may return this session to a pool of its own now. The next statement sets the guard again.
+            disable();
+        }
+        connection.setReadOnly(requested);
+        if (readOnly != null) {
+            readOnly.onDriverModeChanged();
+        }
+    }
+
+    /** Resets read-only mode outside a transaction, because the pool's rollback would undo a setting made inside one. */
+    void resetBeforeClose() throws SQLException {
+        detectSessionSwitch();
+        if (readOnly == null || connection.isClosed()) {
+            return;
+        }
+        if (readOnly.isEnabled() && !connection.getAutoCommit()) {
+            ConnectionCleanup.cleanUp(connection, () -> {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            });
+        }
+        disable();
+    }
+}

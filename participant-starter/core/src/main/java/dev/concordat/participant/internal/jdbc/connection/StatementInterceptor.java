@@ -1,0 +1,96 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Checks each statement execution of one connection, and reports it to the branch or to the guard of unenlisted work. */
+final class StatementInterceptor {
+
+    private final ConnectionTransaction transaction;
+    private final SessionGuard guard;
+    private final UnenlistedWork unenlisted;
+
+    StatementInterceptor(ConnectionTransaction transaction, SessionGuard guard, UnenlistedWork unenlisted) {
+        this.transaction = transaction;
+        this.guard = guard;
+        this.unenlisted = unenlisted;
+    }
+
+    /** Enlists or guards the connection; {@code sql} is the statement's text, if known. */
+    void beforeOperation(@Nullable String sql) throws SQLException {
+        transaction.beforeOperation(sql);
+    }
+
+    /** Rejects a statement that was created on a physical connection that the wrapper no longer uses. */
+    @SuppressWarnings("ReferenceEquality") // a wrapper may be equal to its target, or to nothing
+    void requireCurrentConnection(Connection createdOn) throws SQLException {
+        if (createdOn != guard.connection()) {
+            throw new SQLException("This statement was created in a local transaction that has ended,"
+                    + " and its connection is held open for the global transaction."
+                    + " Create the statement again in each local transaction");
+        }
+    }
+
+    /** Called before a statement is sent; returns the transaction state before that statement. */
+    DriverView.State beforeStatement(Statement statement) throws SQLException {
+        DriverView driver = guard.driver();
+        Optional<BranchScope> scope = BranchScope.current();
+        if (scope.isPresent() && !transaction.isIndependent() && !driver.isSessionOf(statement)) {
+            throw Refusals.sessionSwitched(scope.get().transaction());
+        }
+        LocalBranch branch = transaction.branch();
+        if (branch != null) {
+            branch.beforeStatement(statement);
+        } else if (scope.isEmpty()) {
+            driver.resetBranchSettings(guard.connection());
+        }
+        return driver.state();
+    }
+
+    void afterStatement() {
+        LocalBranch branch = transaction.branch();
+        if (branch != null) {
+            branch.afterStatement();
+        }
+    }
+
+    /** Called after a statement has succeeded. */
+    void onSuccess(DriverView.State before, boolean written) throws SQLException {
+        LocalBranch current = transaction.branch();
+        if (current == null) {
+            unenlisted.onStatementSuccess(written);
+            return;
+        }
+        current.afterStatement();
+        transaction.requireSameSession(current);
+        if (written) {
+            current.markWritten();
+        }
+        transaction.requireStillOpen(current, before);
+    }
+
+    /** Called after a statement has failed; returns the exception to throw. */
+    Exception onFailure(SQLException e, DriverView.State before) throws SQLException {
+        LocalBranch current = transaction.branch();
+        if (current == null) {
+            return unenlisted.onStatementFailure(e);
+        }
+        Exception translated = current.translateFailure(e);
+        current.afterStatement();
+        try {
+            transaction.requireStillOpen(current, before);
+        } catch (BranchRefusedException refused) {
+            refused.addSuppressed(translated);
+            return refused;
+        }
+        return translated;
+    }
+}

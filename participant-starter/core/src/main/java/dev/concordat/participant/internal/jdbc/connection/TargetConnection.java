@@ -1,0 +1,109 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
+import dev.concordat.participant.internal.jdbc.conversation.SessionState;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The connection to which an {@link EnlistingConnection} forwards. In a conversation, it switches between the
+ * application's connection, that of the held transaction, and a lazy replacement.
+ */
+final class TargetConnection implements ApplicationConnection {
+
+    private final SessionGuard guard;
+    private final ConnectionSupplier replacements;
+    private boolean readOnlyRequested;
+    private boolean unwrapped;
+    private SessionState session = SessionState.INITIAL;
+
+    TargetConnection(SessionGuard guard, ConnectionSupplier replacements) {
+        this.guard = guard;
+        this.replacements = replacements;
+    }
+
+    void switchTo(Connection other) {
+        guard.switchTo(other);
+    }
+
+    /** Switches to a connection that is fetched only for work outside the held transaction. */
+    void switchToLazyConnection() throws SQLException {
+        Connection replacement = replacements.get();
+        replacement.setAutoCommit(false);
+        replacement.setReadOnly(readOnlyRequested);
+        switchTo(replacement);
+    }
+
+    void setReadOnly(boolean on) throws SQLException {
+        readOnlyRequested = on;
+        guard.setReadOnly(on, unwrapped);
+    }
+
+    /** Records that statements may bypass the wrapper from now on. */
+    void markUnwrapped() {
+        unwrapped = true;
+    }
+
+    void recordSchema(String schema) {
+        session = session.withSchema(schema);
+    }
+
+    /** Records a change of session state other than the schema. */
+    void markSessionModified() {
+        session = session.asModified();
+    }
+
+    @Override
+    public Connection current() {
+        return guard.connection();
+    }
+
+    @Override
+    public SessionState session() {
+        return session;
+    }
+
+    @Override
+    public void transferOwnership() throws SQLException {
+        readOnlyRequested = isDeclaredReadOnly();
+        switchToLazyConnection();
+    }
+
+    @Override
+    public boolean isDeclaredReadOnly() throws SQLException {
+        return guard.driver().isReadOnly(guard.connection());
+    }
+
+    @Override
+    public void returnToPool() throws SQLException {
+        Connection connection = guard.connection();
+        boolean inTransaction = guard.driver().state() == DriverView.State.OPEN
+                || guard.driver().state() == DriverView.State.FAILED;
+        boolean written = inTransaction && hasWritten(connection);
+        transferOwnership();
+        try (connection) {
+            if (inTransaction) {
+                // Otherwise the pool would turn auto-commit back on, which commits.
+                ConnectionCleanup.cleanUp(connection, connection::rollback);
+            }
+        }
+        if (written) {
+            BranchScope scope = BranchScope.current().orElseThrow();
+            scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
+            throw Refusals.unwrapInConversation(scope.transaction());
+        }
+    }
+
+    private boolean hasWritten(Connection connection) {
+        try {
+            return guard.driver().hasWritten(connection);
+        } catch (SQLException e) {
+            // A failed transaction cannot be queried, so assume that it has written.
+            return true;
+        }
+    }
+}

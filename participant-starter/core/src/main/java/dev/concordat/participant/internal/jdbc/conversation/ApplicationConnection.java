@@ -1,0 +1,30 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The connection that the application acquired for a local transaction, which a held transaction may take over or
+ * replace.
+ */
+public interface ApplicationConnection {
+
+    /** Returns the current connection, or the lazy one that has replaced it. */
+    Connection current();
+
+    /** Returns the session state that the application has set. */
+    SessionState session();
+
+    /** Whether the application has declared the local transaction read-only. */
+    boolean isDeclaredReadOnly() throws SQLException;
+
+    /** Gives up the connection to a held transaction. */
+    void transferOwnership() throws SQLException;
+
+    /**
+     * Returns the connection to its pool, because an existing held transaction has its own.
+     *
+     * @throws SQLException if an unobserved write was made on it
+     */
+    void returnToPool() throws SQLException;
+}

@@ -1,0 +1,69 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.branch.Conversation.Call;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.protocol.Vote;
+import org.jspecify.annotations.Nullable;
+
+/** The enlistment of one call in a held transaction. */
+final class CallEnlistment implements HeldEnlistment {
+
+    private final HeldTransaction held;
+    private final BranchScope scope;
+    private final Call call;
+    private final int initialDeferredCount;
+    private boolean started;
+    private @Nullable String savepoint;
+
+    /** {@code initialDeferredCount} is the number of units of work whose callbacks were deferred before this call. */
+    CallEnlistment(HeldTransaction held, BranchScope scope, Call call, int initialDeferredCount) {
+        this.held = held;
+        this.scope = scope;
+        this.call = call;
+        this.initialDeferredCount = initialDeferredCount;
+    }
+
+    BranchScope scope() {
+        return scope;
+    }
+
+    Call call() {
+        return call;
+    }
+
+    int initialDeferredCount() {
+        return initialDeferredCount;
+    }
+
+    /** Records where a unit of work began. A failed call is rolled back to where its first one did. */
+    void recordStart(@Nullable String startSavepoint) {
+        if (!started) {
+            started = true;
+            savepoint = startSavepoint;
+        }
+    }
+
+    boolean hasBegun() {
+        return started;
+    }
+
+    /** Returns the savepoint at which the call began; null if it began the whole transaction. */
+    @Nullable
+    String savepoint() {
+        return savepoint;
+    }
+
+    @Override
+    public void end(Outcome outcome) {
+        held.leave(this, outcome);
+    }
+
+    @Override
+    public VoteResult vote() {
+        held.leave(this, Outcome.KEPT);
+        OrderResult result = held.vote();
+        return new VoteResult(held.key().branch(), (Vote) result.result(), result.detail());
+    }
+}

@@ -1,0 +1,250 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.Conversation;
+import dev.concordat.participant.internal.branch.Conversation.EntryResult;
+import dev.concordat.participant.internal.branch.Conversation.VoteAction;
+import dev.concordat.participant.internal.branch.Conversation.Call;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+/** Lets the calls and units of work of a held transaction take turns, by the rules of {@link Conversation}. Thread-safe. */
+final class ConversationLock {
+
+    private final BranchTransaction transaction;
+
+    /** Guards the fields below; held only briefly. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    private final Conversation conversation = new Conversation();
+    private final IdentityHashMap<BranchScope, CallEnlistment> enlistments = new IdentityHashMap<>();
+    private final Deque<HeldWork> activeWork = new ArrayDeque<>();
+    private int nestedCommitCount;
+    private volatile boolean closed;
+
+    /** Set if the transaction ended without losing any work, so the next call may begin a new one. */
+    private volatile boolean restartable;
+
+    ConversationLock(BranchTransaction transaction) {
+        this.transaction = transaction;
+    }
+
+    boolean hasEnded() {
+        return closed;
+    }
+
+    boolean isRestartable() {
+        return restartable;
+    }
+
+    void checkOpen() {
+        if (closed) {
+            throw refusal();
+        }
+    }
+
+    BranchRefusedException refusal() {
+        lock.lock();
+        try {
+            return refusal(String.valueOf(conversation.endReason()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    BranchRefusedException refusal(String reason) {
+        return new BranchRefusedException(
+                transaction.key().transaction(),
+                "the local transaction that branch " + transaction.key().branch() + " holds open cannot continue: "
+                        + reason,
+                null);
+    }
+
+    /** Waits for the turn of the work. {@code factory} makes the enlistment of a call that has none yet. */
+    CallEnlistment acquire(HeldWork work, Function<Call, CallEnlistment> factory) {
+        BranchScope scope = work.scope();
+        Call call = callOf(scope);
+        lock.lock();
+        try {
+            while (true) {
+                checkOpen();
+                CallEnlistment enlistment = enlistments.get(scope);
+                if (enlistment == null && tryEnter(call)) {
+                    enlistment = factory.apply(call);
+                    enlistments.put(scope, enlistment);
+                    scope.addEnlistment(enlistment);
+                    activeWork.addLast(work);
+                    return enlistment;
+                }
+                if (enlistment != null && conversation.isInnermost(call) && mayNest(work)) {
+                    activeWork.addLast(work);
+                    return enlistment;
+                }
+                await(work);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean tryEnter(Call call) {
+        EntryResult entry = conversation.enter(call);
+        if (entry instanceof EntryResult.Refused refused) {
+            throw refusal(refused.reason());
+        }
+        return entry instanceof EntryResult.Entered;
+    }
+
+    /** Units of work of the same call run sequentially, unless the new one was started inside the open one. */
+    private boolean mayNest(HeldWork work) {
+        HeldWork last = activeWork.peekLast();
+        return last == null || !last.scope().equals(work.scope()) || last.enclosesCurrentThread();
+    }
+
+    @SuppressWarnings("WaitNotInLoop") // the callers loop
+    private void await(HeldWork work) {
+        Duration remaining = work.scope().timeLeft();
+        try {
+            if (remaining.isZero() || !changed.await(remaining.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw refusal("another call was using it until the transaction timed out");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw refusal("this thread was interrupted while it waited for another call that was using it");
+        }
+    }
+
+    void awaitTurn(HeldWork work) {
+        lock.lock();
+        try {
+            checkOpen();
+            while (!hasTurn(work)) {
+                HeldWork last = activeWork.peekLast();
+                if (last != null && !last.equals(work) && last.isOnCurrentThread()) {
+                    throw refusal("two local transactions of one thread are interleaved in it, and the"
+                            + " first would wait for the second forever; end the second one first");
+                }
+                await(work);
+                checkOpen();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean hasTurn(HeldWork work) {
+        lock.lock();
+        try {
+            return work.equals(activeWork.peekLast()) && conversation.isInnermost(callOf(work.scope()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static Call callOf(BranchScope scope) {
+        return new Call(scope.branches().ownBranch().orElse(null));
+    }
+
+    /** Returns the number of nested calls and nested units of work that have succeeded. */
+    int nestedCommitCount() {
+        lock.lock();
+        try {
+            return nestedCommitCount;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Counts kept work if it is nested, because the enclosing work assumes that its changes remain. */
+    void countNestedCommit() {
+        lock.lock();
+        try {
+            if (!activeWork.isEmpty()) {
+                nestedCommitCount++;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void release(HeldWork work) {
+        lock.lock();
+        try {
+            activeWork.remove(work);
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean hasActiveWork(CallEnlistment enlistment) {
+        lock.lock();
+        try {
+            return activeWork.stream().anyMatch(work -> work.scope().equals(enlistment.scope()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    VoteAction requestVote() {
+        lock.lock();
+        try {
+            VoteAction action = conversation.requestVote();
+            closed = true;
+            changed.signalAll();
+            return action;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Records that a call has returned, and whether its work is kept. */
+    void leave(CallEnlistment enlistment, boolean keepWork) {
+        lock.lock();
+        try {
+            enlistments.remove(enlistment.scope());
+            if (conversation.isActive(enlistment.call())) {
+                conversation.leave(enlistment.call(), keepWork);
+            }
+            if (keepWork && enlistment.call().branchId() != null) {
+                nestedCommitCount++;
+            }
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void recordVote(Vote vote) {
+        lock.lock();
+        try {
+            conversation.recordVote(vote);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Refuses all further work; returns true if the caller must roll back the transaction. */
+    boolean end(String reason, boolean noWorkLost) {
+        lock.lock();
+        try {
+            boolean wasOpen = conversation.end(reason);
+            restartable |= wasOpen && noWorkLost;
+            closed = true;
+            changed.signalAll();
+            return wasOpen;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

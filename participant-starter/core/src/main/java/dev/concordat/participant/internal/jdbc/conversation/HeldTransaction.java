@@ -1,0 +1,336 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Conversation.VoteAction;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A database transaction that stays open, with its connection, between the calls of a global transaction. Calls take
+ * turns by {@link ConversationLock}. Each unit of work except the first begins with a savepoint. Thread-safe.
+ */
+final class HeldTransaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeldTransaction.class);
+
+    private final HeldTransactions manager;
+    private final BranchTransaction transaction;
+    private final HeldConnection heldConnection;
+    private final long startNanos = System.nanoTime();
+    private final long deadline;
+
+    private final ConversationLock conversationLock;
+    private final HeldSavepoints savepoints;
+
+    /** The units of work whose callbacks wait for the outcome. Guarded by itself. */
+    private final List<BranchKey> deferred = new ArrayList<>();
+
+    /** Serializes requests for the vote. */
+    private final ReentrantLock voteLock = new ReentrantLock();
+
+    private volatile @Nullable Future<?> timer;
+
+    HeldTransaction(HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
+        this.manager = manager;
+        this.transaction = transaction;
+        this.heldConnection = heldConnection;
+        this.conversationLock = new ConversationLock(transaction);
+        this.savepoints = new HeldSavepoints(transaction, heldConnection);
+        this.deadline = System.nanoTime() + timeLeft.toNanos();
+    }
+
+    BranchTransaction transaction() {
+        return transaction;
+    }
+
+    BranchKey key() {
+        return transaction.key();
+    }
+
+    Connection connection() {
+        return heldConnection.connection();
+    }
+
+    String instance() {
+        return manager.instance();
+    }
+
+    /** Rejects work that expects a session state other than that of the held connection. */
+    void checkSession(SessionState expected) {
+        if (!heldConnection.matchesSession(expected)) {
+            throw conversationLock.refusal("the session settings of this work (schema " + expected.schema() + ", "
+                    + (expected.modified() ? "SET by SQL, " : "") + "first call: "
+                    + heldConnection.session().schema()
+                    + ") differ from those of the call that began it. Use SET LOCAL in"
+                    + " each local transaction, or use prepare = ON_RETURN");
+        }
+    }
+
+    void markSessionModified() {
+        heldConnection.markSessionModified();
+    }
+
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    Duration timeLeft() {
+        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+    }
+
+    boolean hasEnded() {
+        return conversationLock.hasEnded();
+    }
+
+    boolean isRestartable() {
+        return conversationLock.isRestartable();
+    }
+
+    /** Sets the scheduled task that ends the transaction at its timeout. */
+    void setTimer(Future<?> timeoutTask) {
+        timer = timeoutTask;
+    }
+
+    void cancelTimer() {
+        Future<?> timeoutTask = timer;
+        if (timeoutTask != null) {
+            timeoutTask.cancel(false);
+        }
+    }
+
+    void checkOpen() {
+        conversationLock.checkOpen();
+    }
+
+    BranchRefusedException refusal() {
+        return conversationLock.refusal();
+    }
+
+    /** Waits for the work's turn and begins it. The turn lasts until {@link #commitWork} or {@link #rollBackWork}. */
+    void begin(HeldWork work) throws SQLException {
+        CallEnlistment enlistment = conversationLock.acquire(
+                work,
+                call -> new CallEnlistment(this, work.scope(), call, deferred().size()));
+        String savepoint;
+        try {
+            lockConnection(work);
+            try {
+                savepoint = savepoints.begin(HeldTransactions.sessionMark(instance()), work.isReadOnly());
+            } finally {
+                unlockConnection();
+            }
+        } catch (SQLException | RuntimeException e) {
+            abort("it could not be started: " + e.getMessage());
+            throw e;
+        }
+        enlistment.recordStart(savepoint);
+        work.recordStart(savepoint, nestedCommitCount());
+    }
+
+    /**
+     * Waits until no nested call is active in this work, and then for exclusive use of the connection. A nested call
+     * also blocks between two of its local transactions, because it may still be undone together with all later work.
+     */
+    void lockConnection(HeldWork work) {
+        while (true) {
+            conversationLock.awaitTurn(work);
+            heldConnection.lock();
+            if (conversationLock.hasEnded()) {
+                heldConnection.unlock();
+                throw refusal();
+            }
+            // A nested call that entered before the connection was free sets its savepoint next, and this statement
+            // would come after that savepoint.
+            if (conversationLock.hasTurn(work)) {
+                return;
+            }
+            heldConnection.unlock();
+        }
+    }
+
+    boolean holdsConnectionLock() {
+        return heldConnection.isLockedByCurrentThread();
+    }
+
+    void unlockConnection() {
+        heldConnection.unlock();
+    }
+
+    /** Returns the number of nested calls and nested units of work that have succeeded. */
+    int nestedCommitCount() {
+        return conversationLock.nestedCommitCount();
+    }
+
+    /** Completes the work successfully and keeps its changes in the held transaction. */
+    void commitWork(HeldWork work) throws SQLException {
+        lockConnection(work);
+        try {
+            if (transaction.openBranch().hasEnded()) {
+                work.setRollbackOnly();
+                abort("it was ended by SQL");
+                throw refusal();
+            }
+            Optional<SQLException> failure = transaction.openBranch().failure();
+            if (failure.isPresent()) {
+                rollBackTo(work.savepoint());
+                throw failure.get();
+            }
+            savepoints.complete();
+        } finally {
+            unlockConnection();
+            conversationLock.release(work);
+        }
+        conversationLock.countNestedCommit();
+    }
+
+    /** Rolls back the work and keeps all earlier changes. */
+    void rollBackWork(HeldWork work) throws SQLException {
+        lockConnection(work);
+        try {
+            rollBackTo(work.savepoint());
+        } finally {
+            unlockConnection();
+            conversationLock.release(work);
+        }
+    }
+
+    /** Rolls back to the savepoint. If the work cannot be undone separately, rolls back the whole transaction. */
+    private void rollBackTo(@Nullable String savepoint) throws SQLException {
+        if (savepoint == null) {
+            abort("the work that began it was rolled back", nestedCommitCount() == 0);
+            return;
+        }
+        try {
+            savepoints.rollBackTo(savepoint);
+        } catch (SQLException e) {
+            abort("work in it could not be undone: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    /** Defers the work's after-commit callbacks until the global outcome is known. */
+    void deferCallbacks(HeldWork work) {
+        BranchKey workKey = key().withBranch(work.id());
+        manager.callbacks().defer(workKey);
+        synchronized (deferred) {
+            deferred.add(workKey);
+        }
+    }
+
+    void leave(CallEnlistment enlistment, HeldEnlistment.Outcome outcome) {
+        boolean keepWork = outcome == HeldEnlistment.Outcome.KEPT;
+        if (outcome == HeldEnlistment.Outcome.ABORTED) {
+            abort("the global transaction is rollback-only");
+        } else if (conversationLock.hasActiveWork(enlistment)) {
+            abort("a call returned while its local transaction was still open");
+        } else if (!keepWork && !conversationLock.hasEnded()) {
+            rollBackCall(enlistment);
+        }
+        conversationLock.leave(enlistment, keepWork);
+    }
+
+    private void rollBackCall(CallEnlistment enlistment) {
+        heldConnection.lock();
+        try {
+            if (!conversationLock.hasEnded() && enlistment.hasBegun()) {
+                rollBackTo(enlistment.savepoint());
+            }
+        } catch (SQLException e) {
+            LOG.debug(
+                    "Could not undo work in a held transaction, transaction={}, branch={}",
+                    key().transaction(),
+                    key().branch(),
+                    e);
+        } finally {
+            heldConnection.unlock();
+        }
+        List<BranchKey> undone;
+        synchronized (deferred) {
+            List<BranchKey> tail = deferred.subList(Math.min(enlistment.initialDeferredCount(), deferred.size()), deferred.size());
+            undone = List.copyOf(tail);
+            tail.clear();
+        }
+        undone.forEach(workKey -> manager.callbacks().fire(workKey, false));
+    }
+
+    /** Returns the vote, which is the same for every request. */
+    OrderResult vote() {
+        voteLock.lock();
+        try {
+            VoteAction action = conversationLock.requestVote();
+            if (action instanceof VoteAction.Voted previous) {
+                return new OrderResult(previous.vote(), null);
+            }
+            OrderResult result = execute(action);
+            Vote vote = (Vote) result.result();
+            conversationLock.recordVote(vote);
+            manager.onEnd(this, vote, deferred(), "it has voted already");
+            return result;
+        } finally {
+            voteLock.unlock();
+        }
+    }
+
+    private OrderResult execute(VoteAction action) {
+        if (action instanceof VoteAction.RollBack refusal) {
+            heldConnection.rollBack();
+            return new OrderResult(Vote.REFUSED, refusal.reason());
+        }
+        if (action instanceof VoteAction.Prepare) {
+            return prepare();
+        }
+        throw new IllegalStateException("nothing to be carried out: " + action);
+    }
+
+    private OrderResult prepare() {
+        heldConnection.lock();
+        try {
+            BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
+            heldConnection.release();
+            return new OrderResult(
+                    result.vote(), result.vote() == Vote.REFUSED ? "it could not be prepared: " + result.failure() : null);
+        } finally {
+            heldConnection.unlock();
+        }
+    }
+
+    /** Rolls back the transaction unless its vote has been requested. Any active work in it fails. */
+    void abort(String reason) {
+        abort(reason, !savepoints.hasBegun());
+    }
+
+    private void abort(String reason, boolean restartable) {
+        if (conversationLock.end(reason, restartable)) {
+            heldConnection.rollBack();
+            manager.onEnd(this, null, deferred(), conversationLock.isRestartable() ? null : reason);
+        }
+    }
+
+    private List<BranchKey> deferred() {
+        synchronized (deferred) {
+            return List.copyOf(deferred);
+        }
+    }
+
+    @Override
+    public String toString() {
+        TransactionId id = key().transaction();
+        return "branch " + key().branch() + " of " + id;
+    }
+}

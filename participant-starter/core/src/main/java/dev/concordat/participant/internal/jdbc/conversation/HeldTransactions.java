@@ -1,0 +1,313 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the transactions of one database that this instance holds open for later calls. Their number is limited, and
+ * each is held at most until its global transaction times out. Their connections come from the application's pool.
+ * Thread-safe.
+ */
+public final class HeldTransactions implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeldTransactions.class);
+    private static final int MAX_CACHED = 10_000;
+    private static final Duration RETENTION = Duration.ofHours(1);
+    private static final LocalWork NOT_BEGUN = new LocalWork("", true);
+    private static final Duration NEVER = Duration.ofDays(10_000);
+
+    private final String instance;
+    private final int maxHeld;
+    private final DeferredCallbacks callbacks;
+    private final ScheduledThreadPoolExecutor scheduler;
+    private final Map<TransactionId, HeldTransaction> open = new LinkedHashMap<>();
+    private final ExpiringCache<BranchKey, CastVote> votes = new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<TransactionId, String> endReasons =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private boolean draining;
+
+    /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
+    private record CastVote(Vote vote, List<BranchKey> deferred) {}
+
+    /** Creates the manager for one participant instance, which holds at most {@code maxHeld} transactions concurrently. */
+    public HeldTransactions(String instance, int maxHeld, DeferredCallbacks callbacks) {
+        this.instance = instance;
+        this.maxHeld = maxHeld;
+        this.callbacks = callbacks;
+        this.scheduler = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "concordat-held-transactions");
+            thread.setDaemon(true);
+            return thread;
+        });
+        scheduler.setRemoveOnCancelPolicy(true);
+        scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+        scheduler.allowCoreThreadTimeOut(true);
+    }
+
+    public String instance() {
+        return instance;
+    }
+
+    DeferredCallbacks callbacks() {
+        return callbacks;
+    }
+
+    /** Shortens the instance id to fit a mark. Keeps the end, where process incarnations differ. */
+    public static String sessionMark(String instance) {
+        return instance.substring(Math.max(0, instance.length() - ConversationSql.MARK_LENGTH))
+                .replaceAll("[^A-Za-z0-9._-]", "?");
+    }
+
+    /** Whether the mark of a held session identifies this instance. */
+    public static boolean isSessionMarkOf(String mark, String instance) {
+        return mark.equals(sessionMark(instance));
+    }
+
+    /** Whether this instance holds a branch of this transaction open. */
+    public synchronized boolean holds(TransactionId transaction) {
+        return open.containsKey(transaction);
+    }
+
+    /**
+     * Begins the work of a local transaction in this scope, and returns when it is that work's turn.
+     *
+     * @param factory creates a new branch on a connection
+     */
+    public HeldWork begin(BranchScope scope, @Nullable String tag, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
+        while (true) {
+            HeldTransaction held;
+            boolean isNew = false;
+            synchronized (this) {
+                held = findOpen(scope);
+                if (held == null) {
+                    held = create(scope, applicationConnection, factory);
+                    isNew = true;
+                }
+            }
+            if (isNew) {
+                return beginFirst(scope, held, applicationConnection);
+            }
+            held.checkSession(applicationConnection.session());
+            boolean readOnly = applicationConnection.isDeclaredReadOnly();
+            applicationConnection.returnToPool();
+            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.branches(), tag), held, readOnly);
+            try {
+                held.begin(work);
+                return work;
+            } catch (SQLException | RuntimeException e) {
+                if (!held.isRestartable()) {
+                    scope.branches().recordVote(work.id(), Vote.REFUSED);
+                    throw e;
+                }
+                // The call that began the held transaction rolled it back while this work waited, so no work is lost.
+                scope.branches().recordRollback(work.id(), NOT_BEGUN);
+            }
+        }
+    }
+
+    /**
+     * Returns the open held transaction, if any. If it has ended without losing work, waits until its connection is
+     * released.
+     */
+    private @Nullable HeldTransaction findOpen(BranchScope scope) {
+        HeldTransaction held = open.get(scope.transaction());
+        while (held != null && held.isRestartable()) {
+            long remaining = scope.timeLeft().toMillis();
+            try {
+                if (remaining > 0) {
+                    wait(remaining);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                remaining = 0;
+            }
+            if (remaining <= 0) {
+                throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+            }
+            held = open.get(scope.transaction());
+        }
+        return held;
+    }
+
+    /** Begins the first unit of work. The application gives up the connection here, even if this fails. */
+    private static HeldWork beginFirst(BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection) throws SQLException {
+        HeldWork work = new HeldWork(scope, held.key().branch(), held, false);
+        try {
+            applicationConnection.transferOwnership();
+            held.begin(work);
+        } catch (SQLException | RuntimeException e) {
+            held.abort("it could not be started: " + e.getMessage());
+            scope.branches().recordVote(work.id(), Vote.REFUSED);
+            throw e;
+        }
+        return work;
+    }
+
+    /** Begins a branch. */
+    @FunctionalInterface
+    interface BranchFactory {
+        BranchTransaction create(Connection connection) throws SQLException;
+    }
+
+    private HeldTransaction create(BranchScope scope, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
+        TransactionId transaction = scope.transaction();
+        Optional<String> reason = endReasons.get(transaction);
+        if (reason.isPresent()) {
+            throw new BranchRefusedException(
+                    transaction, "its held transaction on this instance has ended: " + reason.get(), null);
+        }
+        if (draining) {
+            throw BranchRefusedException.overloaded(transaction, "this instance is shutting down", null);
+        }
+        if (open.size() >= maxHeld) {
+            throw BranchRefusedException.overloaded(
+                    transaction,
+                    "this instance holds " + maxHeld + " transactions open already; raise concordat.participant.max-held"
+                            + " together with the connection pool size, or use prepare = ON_RETURN",
+                    null);
+        }
+        Connection connection = applicationConnection.current();
+        BranchTransaction branchTransaction = factory.create(connection);
+        HeldTransaction held = new HeldTransaction(
+                this, branchTransaction, new HeldConnection(branchTransaction, connection, applicationConnection.session()), scope.timeLeft());
+        open.put(transaction, held);
+        held.setTimer(
+                scheduler.schedule(() -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
+        return held;
+    }
+
+    /**
+     * Unregisters an ended transaction. {@code refusalReason} is the reason for refusing later calls; null if no work was
+     * lost and they may begin a new one.
+     */
+    void onEnd(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, @Nullable String refusalReason) {
+        held.cancelTimer();
+        // Record the result first: a thread that no longer finds the transaction must find its result.
+        if (refusalReason != null) {
+            endReasons.put(held.key().transaction(), refusalReason);
+        }
+        if (vote != null && vote != Vote.REFUSED) {
+            votes.put(held.key(), new CastVote(vote, deferred));
+        }
+        synchronized (this) {
+            open.remove(held.key().transaction(), held);
+            notifyAll();
+        }
+        if (vote == null || vote == Vote.REFUSED) {
+            deferred.forEach(workKey -> callbacks.fire(workKey, false));
+        } else if (vote == Vote.READ_ONLY) {
+            deferred.forEach(workKey -> callbacks.fire(workKey, true));
+        }
+        LOG.debug(
+                "A transaction is no longer held open, transaction={}, branch={}, vote={}, reason={}",
+                held.key().transaction(),
+                held.key().branch(),
+                vote,
+                refusalReason);
+    }
+
+    private synchronized Optional<HeldTransaction> find(BranchKey key) {
+        return Optional.ofNullable(open.get(key.transaction()))
+                .filter(held -> held.key().equals(key));
+    }
+
+    /** Whether this branch is or was held here. */
+    public boolean contains(BranchKey key) {
+        return find(key).isPresent() || votes.get(key).isPresent();
+    }
+
+    /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
+    public Optional<OrderResult> vote(BranchKey key) {
+        Optional<HeldTransaction> held = find(key);
+        return held.isPresent()
+                ? Optional.of(held.get().vote())
+                : votes.get(key).map(castVote -> new OrderResult(castVote.vote(), null));
+    }
+
+    /** Rolls back the branch if it is still held open, which is the only option after the decision. */
+    public void abortIfHeld(BranchKey key, String reason) {
+        find(key).ifPresent(held -> held.abort(reason));
+    }
+
+    /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */
+    public void fireCallbacks(BranchKey key, boolean committed) {
+        votes.get(key).ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
+    }
+
+    /** Whether callbacks of its calls wait for its outcome. */
+    public boolean hasPendingCallbacks(BranchKey key) {
+        return votes.get(key)
+                .filter(castVote -> castVote.deferred().stream().anyMatch(callbacks::hasPending))
+                .isPresent();
+    }
+
+    /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
+    public List<PreparedBranch> awaitingVote() {
+        return all().stream()
+                .map(held -> new PreparedBranch(held.key(), held.age(), NEVER))
+                .toList();
+    }
+
+    private synchronized List<HeldTransaction> all() {
+        return new ArrayList<>(open.values());
+    }
+
+    /** Rejects new transactions, waits up to {@code timeout} for the open ones, and rolls back those that remain. */
+    public void drain(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        synchronized (this) {
+            draining = true;
+            try {
+                long remaining = timeout.toMillis();
+                while (!open.isEmpty() && remaining > 0) {
+                    wait(remaining);
+                    remaining = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        List<HeldTransaction> unfinished = all();
+        if (!unfinished.isEmpty()) {
+            LOG.warn(
+                    "Rolling back held transactions because this instance is shutting down, count={}, branches={}",
+                    unfinished.size(),
+                    unfinished);
+        }
+        unfinished.forEach(held -> held.abort("the instance that held it has stopped"));
+    }
+
+    /** Accepts new transactions again, after a stop that was not followed by a shutdown. */
+    public synchronized void resume() {
+        draining = false;
+    }
+
+    @Override
+    public void close() {
+        all().forEach(held -> held.abort("the instance that held it has stopped"));
+        scheduler.shutdownNow();
+    }
+}

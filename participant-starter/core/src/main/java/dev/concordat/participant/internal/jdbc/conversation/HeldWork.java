@@ -1,0 +1,225 @@
+package dev.concordat.participant.internal.jdbc.conversation;
+
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A local transaction of the application that runs as one unit of work in a held transaction. */
+public final class HeldWork extends LocalBranch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HeldWork.class);
+
+    private final HeldTransaction held;
+    private final boolean readOnly;
+    private final Thread thread = Thread.currentThread();
+    private final Optional<LocalTransactions.LocalTransaction> local = LocalTransactions.innermost();
+    private final List<Statement> statements = new ArrayList<>();
+    private @Nullable String savepoint;
+    private int initialNestedCommits;
+    private boolean appearsReadOnly = true;
+
+    /** {@code readOnly} is true if the application has declared this local transaction read-only. */
+    HeldWork(BranchScope scope, BranchId id, HeldTransaction held, boolean readOnly) {
+        super(scope, id, held.transaction());
+        this.held = held;
+        this.readOnly = readOnly;
+    }
+
+    boolean isReadOnly() {
+        return readOnly;
+    }
+
+    boolean isOnCurrentThread() {
+        return thread.equals(Thread.currentThread());
+    }
+
+    /** Whether the current thread is nested in this work: it is the work's thread, or received its context from it. */
+    boolean enclosesCurrentThread() {
+        return isOnCurrentThread() || local.filter(ContextSnapshot::isSubmittedFrom).isPresent();
+    }
+
+    /** {@code startSavepoint} is the savepoint at which the work began; null if it began the whole transaction. */
+    void recordStart(@Nullable String startSavepoint, int nestedCommits) {
+        savepoint = startSavepoint;
+        initialNestedCommits = nestedCommits;
+    }
+
+    @Nullable
+    String savepoint() {
+        return savepoint;
+    }
+
+    /** Tracks a statement to close when this work ends, because the next work uses the same connection. */
+    public void trackStatement(Statement statement) {
+        statements.add(statement);
+    }
+
+    private void closeStatements() {
+        for (Statement statement : statements) {
+            try {
+                statement.close();
+            } catch (SQLException e) {
+                // The connection may be closed already, and the statement with it.
+                LOG.debug(
+                        "Could not close a statement, transaction={}, branch={}",
+                        key().transaction(),
+                        key().branch(),
+                        e);
+            }
+        }
+        statements.clear();
+    }
+
+    @Override
+    public Connection connection() {
+        return held.connection();
+    }
+
+    @Override
+    public void inspectSql(@Nullable String sql) throws SQLException {
+        held.checkOpen();
+        super.inspectSql(sql);
+        if (sql == null) {
+            return;
+        }
+        SqlTraits traits = transaction().driver().rules().traits(sql);
+        appearsReadOnly &= traits.likelyReadOnly();
+        if (traits.setsSessionState()) {
+            held.markSessionModified();
+        }
+        if (traits.rollsBackToSavepoint()) {
+            onRollback();
+        }
+    }
+
+    /**
+     * Called for a rollback to an earlier point, which also undoes nested work. Marks the global transaction
+     * rollback-only if any nested work has succeeded since this work began.
+     */
+    public void onRollback() {
+        if (held.nestedCommitCount() != initialNestedCommits) {
+            scope().branches()
+                    .setRollbackOnly(
+                            "undone-inner-work",
+                            "the local transaction of branch " + id()
+                                    + " was rolled back, fully or partly, which also undid the work of"
+                                    + " nested calls and other threads in the same database");
+        }
+    }
+
+    /** Runs an operation other than an application statement, with exclusive use of the connection. */
+    public void runExclusively(SqlAction action) throws SQLException {
+        held.lockConnection(this);
+        try {
+            action.run();
+        } finally {
+            held.unlockConnection();
+        }
+    }
+
+    /** An operation on the held connection. */
+    @FunctionalInterface
+    public interface SqlAction {
+        void run() throws SQLException;
+    }
+
+    @Override
+    public void beforeStatement(Statement statement) throws SQLException {
+        held.lockConnection(this);
+        super.beforeStatement(statement);
+    }
+
+    @Override
+    public void afterStatement() {
+        if (held.holdsConnectionLock()) {
+            super.afterStatement();
+            held.unlockConnection();
+        }
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return !held.hasEnded() && super.hasEnded();
+    }
+
+    @Override
+    public BranchRefusedException onEndedExternally() {
+        if (held.hasEnded()) {
+            scope().branches().recordVote(id(), Vote.REFUSED);
+            return held.refusal();
+        }
+        held.abort("it was ended by SQL");
+        return super.onEndedExternally();
+    }
+
+    @Override
+    public void commit() throws SQLException {
+        closeStatements();
+        try {
+            held.commitWork(this);
+        } catch (SQLException | RuntimeException e) {
+            onRollback();
+            scope().branches().recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
+            throw e;
+        }
+        scope().branches().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
+        held.deferCallbacks(this);
+    }
+
+    @Override
+    public void rollBack() throws SQLException {
+        transaction().describeSelfConflict().ifPresent(scope()::setHint);
+        closeStatements();
+        try {
+            onRollback();
+            if (!held.hasEnded()) {
+                held.rollBackWork(this);
+            }
+        } catch (BranchRefusedException e) {
+            if (!held.hasEnded()) {
+                throw e;
+            }
+            LOG.debug(
+                    "Could not undo work because the held transaction has ended, transaction={}, branch={}",
+                    key().transaction(),
+                    key().branch(),
+                    e);
+        } finally {
+            recordRollback();
+        }
+    }
+
+    /**
+     * Keeps work that seems to only read, including any writes of its queries, because the server cannot report whether
+     * a part of a transaction has written.
+     */
+    @Override
+    public void onCloseWhileOpen() throws SQLException {
+        if (appearsReadOnly) {
+            commit();
+        } else {
+            rollBack();
+        }
+    }
+
+    @Override
+    public void onConnectionLost() {
+        held.abort("the connection of its work was closed");
+        recordRollback();
+    }
+}

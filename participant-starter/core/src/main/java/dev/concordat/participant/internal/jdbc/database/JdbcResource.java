@@ -1,0 +1,216 @@
+package dev.concordat.participant.internal.jdbc.database;
+
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchEvidence;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.participant.internal.resource.DefaultResource;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+
+/** Finishes the prepared transactions of one database. */
+public final class JdbcResource implements DefaultResource {
+
+    private final PreparedBranches branches;
+    private final DeferredCallbacks callbacks;
+    private final HeldTransactions held;
+    private final PhaseTwoExecutor executor;
+
+    /** Creates a resource that holds no transactions open and does not limit slots. */
+    public JdbcResource(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, DeferredCallbacks callbacks) {
+        this(
+                phaseTwo,
+                owner,
+                journal,
+                callbacks,
+                new HeldTransactions("none", 0, callbacks),
+                new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO)));
+    }
+
+    /** The connections of {@code phaseTwo} must be in auto-commit mode and never bound to a branch. */
+    public JdbcResource(
+            DataSource phaseTwo,
+            Gid.Owner owner,
+            FenceJournal journal,
+            DeferredCallbacks callbacks,
+            HeldTransactions held,
+            SlotAllocator slots) {
+        this.callbacks = callbacks;
+        this.held = held;
+        this.branches = new PreparedBranches(phaseTwo, owner, journal, slots);
+        this.executor = new PhaseTwoExecutor(branches, callbacks, held);
+    }
+
+    public PreparedBranches branches() {
+        return branches;
+    }
+
+    public SlotAllocator slots() {
+        return branches.slots();
+    }
+
+    /** Returns the participant whose branches this resource finishes. */
+    public Gid.Owner owner() {
+        return branches.owner();
+    }
+
+    /** Returns the evidence about a branch; see {@link PreparedBranches#readEvidence}. */
+    BranchEvidence readEvidence(BranchKey key) {
+        return branches.readEvidence(key);
+    }
+
+    /** Returns the mark of another instance that holds this transaction open in this database. */
+    public Optional<String> findRemoteHolder(TransactionId transaction) {
+        return branches.store().holders(owner(), transaction).stream()
+                .filter(mark -> !HeldTransactions.isSessionMarkOf(mark, held.instance()))
+                .findFirst();
+    }
+
+    /** Describes this participant's prepared branches that it is not allowed to finish, with remedies, oldest first. */
+    public List<String> unfinishable() {
+        return branches.store().unfinishable(owner());
+    }
+
+    /** Lists this participant's prepared branches with the tables that they lock, oldest first. */
+    public List<BlockingBranch> blocking() {
+        return branches.store().blocking(owner());
+    }
+
+    public boolean isKnownLocally(BranchKey key) {
+        return branches.gidCache().get(key).isPresent() || held.contains(key);
+    }
+
+    /**
+     * Runs the deferred callbacks of branches that another instance has finished, since coordinators deliver an order
+     * to any instance. Queries the database only if callbacks are waiting.
+     *
+     * @param prepared the gids from the last scan, whose branches are not finished yet
+     */
+    void fireCompletedCallbacks(Set<String> prepared) {
+        if (!callbacks.mayHavePending()) {
+            return;
+        }
+        List<BranchKey> awaited = branches.gidCache().all().entrySet().stream()
+                .filter(entry -> !prepared.contains(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(executor::hasPendingCallbacks)
+                .toList();
+        if (!awaited.isEmpty()) {
+            executor.fireCompletedCallbacks(awaited).forEach(branches.gidCache()::remove);
+        }
+    }
+
+    /** Returns the transactions that this instance holds open. */
+    public HeldTransactions held() {
+        return held;
+    }
+
+    /** Returns the role that owns the branch's prepared transaction, which may be any role. */
+    Optional<String> ownerOf(BranchKey key) {
+        return branches.store().find(owner(), key).map(BranchStore.PreparedTransaction::owner);
+    }
+
+    /** Whether any of these gids belongs to this participant. */
+    boolean ownsAny(Collection<String> gids) {
+        return gids.stream().anyMatch(gid -> Gid.parse(owner(), gid).isPresent());
+    }
+
+    @Override
+    public List<PreparedBranch> inDoubt() {
+        return inDoubt(timeout -> timeout);
+    }
+
+    /**
+     * {@code effectiveTimeout} maps the original timeout of a branch that this instance prepared to its effective timeout.
+     * Other branches keep theirs, because only the preparing instance knows how long its decisions take.
+     */
+    List<PreparedBranch> inDoubt(UnaryOperator<Duration> effectiveTimeout) {
+        List<PreparedBranch> all = new ArrayList<>();
+        branches.store()
+                .inDoubt(owner())
+                .forEach(branch -> all.add(
+                        isKnownLocally(branch.branch())
+                                ? new PreparedBranch(branch.branch(), branch.age(), effectiveTimeout.apply(branch.timeout()))
+                                : branch));
+        all.addAll(held.awaitingVote());
+        return all;
+    }
+
+    @Override
+    public VoteOutcome vote(BranchKey key) {
+        return execute(Order.PREPARE, key).asVote();
+    }
+
+    @Override
+    public CommitOutcome commit(BranchKey key) {
+        return execute(Order.COMMIT, key).asCommit();
+    }
+
+    @Override
+    public RollbackOutcome rollback(BranchKey key) {
+        return execute(Order.ABORT, key).asRollback();
+    }
+
+    /** Executes an order, which may be duplicated, late or concurrent. An exception implies no outcome. */
+    public OrderResult execute(Order order, BranchKey key) {
+        if (order == Order.PREPARE) {
+            Optional<OrderResult> vote = held.vote(key);
+            if (vote.isPresent()) {
+                return vote.get();
+            }
+        } else {
+            // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
+            held.abortIfHeld(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
+        }
+        return executePlan(
+                order,
+                key,
+                new PhaseTwoPlan(order, branches.gidCache().get(key).orElse(null)));
+    }
+
+    @Override
+    public void rollBackIfHeld(BranchKey key) {
+        held.abortIfHeld(key, "the vote for this branch was requested from another instance");
+    }
+
+    @Override
+    public RollbackOutcome withdraw(BranchKey key) {
+        return executePlan(
+                        Order.ABORT,
+                        key,
+                        PhaseTwoPlan.withdrawal(branches.gidCache().get(key).orElse(null)))
+                .asRollback();
+    }
+
+    /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
+    private OrderResult executePlan(Order order, BranchKey key, PhaseTwoPlan plan) {
+        OrderResult result = executor.execute(order, key, plan);
+        if (result.result() == CommitResult.DONE || result.result() == AbortResult.DONE) {
+            branches.gidCache().remove(key);
+        }
+        return result;
+    }
+}

@@ -1,0 +1,307 @@
+package dev.concordat.participant.internal.jdbc.database;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.spi.PreparedBranch;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/**
+ * A participating database, accessed as one role, with its branch resource, fence table and own connections. Its
+ * identity is read from the server as soon as the server is reachable. Thread-safe.
+ */
+public final class ParticipatingDatabase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ParticipatingDatabase.class);
+
+    /** The scan interval of an idle database, and so the delay in finding branches that another instance left there. */
+    private static final Duration IDLE_SCAN_INTERVAL = Duration.ofSeconds(5);
+
+    private final String source;
+    private final DataSource phaseTwo;
+    private final JdbcResource resource;
+    private final AdmissionCheck admissionCheck;
+    private final AtomicReference<@Nullable ConnectionMetadata> metadata;
+    private final AtomicBoolean wasPrimary;
+    private final Runnable reconnect;
+    private final AtomicBoolean unreachable = new AtomicBoolean();
+    private volatile ScanResult lastScan = new ScanResult(true, Set.of(), System.nanoTime());
+    private volatile boolean draining;
+
+    /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
+    private record ScanResult(boolean mayHaveBranches, Set<String> gids, long nanos) {}
+
+    private ParticipatingDatabase(
+            String source,
+            DataSource phaseTwo,
+            AtomicReference<@Nullable ConnectionMetadata> metadata,
+            AtomicBoolean wasPrimary,
+            Runnable reconnect,
+            JdbcResource resource,
+            AdmissionCheck admissionCheck) {
+        this.wasPrimary = wasPrimary;
+        this.reconnect = reconnect;
+        this.source = source;
+        this.phaseTwo = phaseTwo;
+        this.metadata = metadata;
+        this.resource = resource;
+        this.admissionCheck = admissionCheck;
+    }
+
+    /** Creates the components that use the connections of phase two. */
+    @FunctionalInterface
+    public interface ResourceFactory {
+
+        /** Creates the resource that finishes this database's branches. */
+        JdbcResource resource(DataSource phaseTwo);
+    }
+
+    /** Creates a database whose phase-two connections are not pooled. */
+    public static ParticipatingDatabase create(
+            String source,
+            DataSource connections,
+            ConnectionMetadataCache metadataCache,
+            ResourceFactory factory,
+            AdmissionCheck admissionCheck) {
+        return create(source, connections, () -> {}, metadataCache, factory, admissionCheck);
+    }
+
+    /**
+     * Creates a database whose identity is not known yet.
+     *
+     * @param source name of the DataSource bean, for messages
+     * @param connections connections for phase two: in auto-commit mode, and never bound to a branch
+     * @param reconnect retires the pooled connections, so that new ones reach the server that the URL now resolves to
+     */
+    public static ParticipatingDatabase create(
+            String source,
+            DataSource connections,
+            Runnable reconnect,
+            ConnectionMetadataCache metadataCache,
+            ResourceFactory factory,
+            AdmissionCheck admissionCheck) {
+        AtomicBoolean wasPrimary = new AtomicBoolean();
+        AtomicReference<@Nullable ConnectionMetadata> metadata = new AtomicReference<>();
+        AtomicReference<@Nullable JdbcResource> resource = new AtomicReference<>();
+        DataSource phaseTwo = new DelegatingDataSource(connections) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                try {
+                    JdbcResource created = resource.get();
+                    ConnectionMetadata current = metadataCache.current(connection);
+                    if (!current.standby()) {
+                        wasPrimary.set(true);
+                    } else if (isPrimary(metadata.get())) {
+                        reconnect.run();
+                    }
+                    boolean identityChanged = updateMetadata(source, metadata, current);
+                    if (created != null) {
+                        created.branches().server().onConnection(current.database());
+                        if (current.standby()) {
+                            created.branches().server().onStandbyConnection();
+                        }
+                        if (identityChanged) {
+                            created.branches().clearDialectCaches();
+                        }
+                    }
+                    return connection;
+                } catch (SQLException | RuntimeException e) {
+                    connection.close();
+                    throw e;
+                }
+            }
+        };
+        JdbcResource created = factory.resource(phaseTwo);
+        resource.set(created);
+        return new ParticipatingDatabase(source, phaseTwo, metadata, wasPrimary, reconnect, created, admissionCheck);
+    }
+
+    private static boolean isPrimary(@Nullable ConnectionMetadata cached) {
+        return cached != null && !cached.standby();
+    }
+
+    /**
+     * Stores the metadata and returns whether the database or role has changed, which invalidates cached memberships.
+     */
+    private static boolean updateMetadata(
+            String source, AtomicReference<@Nullable ConnectionMetadata> cached, ConnectionMetadata current) {
+        ConnectionMetadata previous = cached.getAndSet(current);
+        if (previous != null
+                && !previous.database().sharesOriginWith(current.database())
+                && !previous.database().isProvisionalFor(current.database())) {
+            LOG.warn(
+                    "The DataSource now connects to a different database, so this instance cannot finish"
+                            + " the branches prepared in the previous one, dataSource={}, before={}, now={}",
+                    source,
+                    previous.name() + " on server " + previous.database().server(),
+                    current.name() + " on server " + current.database().server());
+        }
+        return previous != null && !previous.hasSameDatabaseAndRoles(current);
+    }
+
+    /** Returns the name of the DataSource bean. */
+    public String source() {
+        return source;
+    }
+
+    /** Returns the metadata of the last phase-two connection; empty until one has succeeded. */
+    public Optional<ConnectionMetadata> metadata() {
+        return Optional.ofNullable(metadata.get());
+    }
+
+    /**
+     * Opens a phase-two connection and returns its current metadata.
+     *
+     * @throws SQLException if the database is unreachable
+     */
+    public ConnectionMetadata fetchMetadata() throws SQLException {
+        try (Connection connection = phaseTwo.getConnection()) {
+            return metadata().orElseThrow(() -> new SQLException(connection + " did not identify its database"));
+        }
+    }
+
+    /** Refreshes the metadata. If the database is unreachable, keeps the previous metadata and returns false. */
+    public boolean refresh() {
+        try {
+            fetchMetadata();
+            return true;
+        } catch (SQLException e) {
+            LOG.debug("A database is unreachable, dataSource={}", source, e);
+            return false;
+        }
+    }
+
+    /** Retires the pooled connections of phase two, which may lead to a server that is no longer the primary. */
+    public void reconnect() {
+        reconnect.run();
+    }
+
+    /** Whether the last connection of phase two reached a standby. */
+    public boolean isStandby() {
+        ConnectionMetadata cached = metadata.get();
+        return cached != null && cached.standby();
+    }
+
+    /** Whether phase two has ever reached a primary here. */
+    boolean wasPrimary() {
+        return wasPrimary.get();
+    }
+
+    /** Whether phase two connects to that database or to a physical copy of it. */
+    public boolean sharesOriginWith(DatabaseIdentity database) {
+        ConnectionMetadata cached = metadata.get();
+        return cached != null && cached.database().sharesOriginWith(database);
+    }
+
+    /** Marks the database unreachable; returns false if it already was. */
+    boolean markUnreachable() {
+        return unreachable.compareAndSet(false, true);
+    }
+
+    /** Marks the database reachable. */
+    void markReachable() {
+        if (unreachable.compareAndSet(true, false)) {
+            LOG.info("A database is reachable again, dataSource={}", source);
+        }
+    }
+
+    /** Returns the resource that finishes this database's branches. */
+    public JdbcResource resource() {
+        return resource;
+    }
+
+    /** Describes this participant's prepared branches that it is not allowed to finish, each with a remedy. */
+    public List<String> unfinishable() {
+        return resource.unfinishable();
+    }
+
+    public AdmissionCheck admission() {
+        return admissionCheck;
+    }
+
+    /** Whether phase two connects to that database. */
+    boolean connectsTo(DatabaseIdentity database) {
+        return metadata().filter(cached -> cached.database().equals(database)).isPresent();
+    }
+
+    /**
+     * Whether phase two connects to a primary and may finish transactions that the role of {@code session} prepares.
+     */
+    boolean canFinishFor(ConnectionMetadata session) {
+        return metadata()
+                .filter(cached -> !cached.standby())
+                .filter(cached -> cached.superuser() || cached.hasSamePrepareRole(session))
+                .isPresent();
+    }
+
+    /** Records the gids that a scan has just found on the server; null if the scan failed. */
+    public void recordScan(@Nullable Collection<String> gids) {
+        lastScan = new ScanResult(
+                gids == null || resource.ownsAny(gids),
+                gids == null ? Set.of() : Set.copyOf(gids),
+                System.nanoTime());
+    }
+
+    /** Runs the deferred callbacks of branches that, according to the last scan, other instances have finished. */
+    public void fireCompletedCallbacks() {
+        resource.fireCompletedCallbacks(lastScan.gids());
+    }
+
+    /**
+     * Whether this participant may have prepared branches here: the last scan found some, or there is no scan result.
+     */
+    public boolean mayHavePreparedBranches() {
+        return lastScan.mayHaveBranches();
+    }
+
+    /** Whether the next regular scan may find a change. An idle database needs only an occasional scan. */
+    public boolean isScanDue() {
+        ConnectionMetadata cached = metadata.get();
+        return cached == null
+                || mayHavePreparedBranches()
+                || !resource.slots().isIdle(cached.database())
+                || System.nanoTime() - lastScan.nanos() >= IDLE_SCAN_INTERVAL.toNanos();
+    }
+
+    /** While draining, each listing of branches in doubt queries the server: the last scan misses those prepared since. */
+    public void setDraining(boolean draining) {
+        this.draining = draining;
+    }
+
+    /** Lists the branches that wait for their decision. Their timeouts are shortened while slots are scarce. */
+    List<PreparedBranch> inDoubt() {
+        if (!draining && !mayHavePreparedBranches()) {
+            return resource.held().awaitingVote();
+        }
+        ConnectionMetadata cached = metadata.get();
+        return cached == null
+                ? resource.inDoubt()
+                : resource.inDoubt(normalTimeout -> resource.slots().timeout(cached.database(), normalTimeout));
+    }
+
+    /** Returns the DataSource of phase two. */
+    public DataSource phaseTwo() {
+        return phaseTwo;
+    }
+
+    @Override
+    public String toString() {
+        return source
+                + metadata()
+                        .map(cached -> " (database " + cached.name() + ", role " + cached.role() + ")")
+                        .orElse(" (not reached yet)");
+    }
+}

@@ -1,0 +1,171 @@
+package dev.concordat.participant.internal.jdbc.database;
+
+import dev.concordat.participant.internal.jdbc.branch.PrimaryTracker;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchAction;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore.WriteResult;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+
+/**
+ * Executes orders for the prepared branches of one database, by following the steps of a {@link PhaseTwoPlan}.
+ * Thread-safe.
+ */
+final class PhaseTwoExecutor {
+
+    private final PreparedBranches branches;
+    private final Gid.Owner owner;
+    private final FenceJournal journal;
+    private final PrimaryTracker server;
+    private final DeferredCallbacks callbacks;
+    private final HeldTransactions held;
+
+    PhaseTwoExecutor(PreparedBranches branches, DeferredCallbacks callbacks, HeldTransactions held) {
+        this.branches = branches;
+        this.owner = branches.owner();
+        this.journal = branches.journal();
+        this.server = branches.server();
+        this.callbacks = callbacks;
+        this.held = held;
+    }
+
+    /** Executes one order for one branch. */
+    OrderResult execute(Order order, BranchKey key, PhaseTwoPlan plan) {
+        long epoch = server.epoch();
+        try {
+            return runPlan(order, key, plan, epoch);
+        } catch (DataAccessException e) {
+            if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !server.isSamePrimarySince(epoch)) {
+                return retryLater(order, PrimaryTracker.PRIMARY_CHANGED);
+            }
+            throw e;
+        }
+    }
+
+    private OrderResult runPlan(Order order, BranchKey key, PhaseTwoPlan plan, long epoch) {
+        PhaseTwoPlan.Step step = plan.start();
+        BranchStore.@Nullable PreparedTransaction prepared = null;
+        boolean replicated = false;
+        while (true) {
+            if (step instanceof PhaseTwoPlan.Step.FindPrepared) {
+                prepared = branches.store().find(owner, key).orElse(null);
+                step = prepared != null && prepared.isForeign()
+                        ? plan.onForeignOwner(prepared.owner(), prepared.serviceRole())
+                        : plan.onPreparedLookup(prepared == null ? null : prepared.gid());
+            } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
+                step = readFence(order, key, plan);
+            } else if (step instanceof PhaseTwoPlan.Step.Perform perform) {
+                WriteResult writeResult = perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
+                replicated = writeResult.replicated();
+                step = plan.onPerformed(writeResult.effect());
+            } else if (step instanceof PhaseTwoPlan.Step.Done done) {
+                String retryReason = checkDurability(done.result(), replicated, epoch);
+                return retryReason == null ? complete(key, done.result()) : retryLater(order, retryReason);
+            } else if (step instanceof PhaseTwoPlan.Step.Busy busy) {
+                return retryLater(order, busy.reason());
+            } else {
+                throw new IllegalStateException("no such step: " + step);
+            }
+        }
+    }
+
+    /**
+     * Returns the reason why the result must not be reported yet; null if it may. A yes vote and {@code done} must
+     * survive a failover. Our own write has waited for the synchronous standbys; evidence that another session wrote
+     * may not have.
+     */
+    private @Nullable String checkDurability(BranchAction.Result result, boolean replicated, long epoch) {
+        boolean mustBeDurable = result.result() == Vote.PREPARED
+                || result.result() == CommitResult.DONE
+                || result.result() == AbortResult.DONE;
+        if (replicated && (mustBeDurable || result.result() == Vote.REFUSED)) {
+            return null;
+        }
+        if (mustBeDurable && server.isSamePrimarySince(epoch) && !branches.store().awaitReplication(owner)) {
+            return "the synchronous standby has not confirmed this branch yet";
+        }
+        return server.isSamePrimarySince(epoch) ? null : PrimaryTracker.PRIMARY_CHANGED;
+    }
+
+    /** A commit without any evidence is a hazard, unless the dialect finds that the branch may still commit. */
+    private PhaseTwoPlan.Step readFence(Order order, BranchKey key, PhaseTwoPlan plan) {
+        FenceKind kind = journal.find(key).orElse(null);
+        Optional<String> pending =
+                kind == null && order == Order.COMMIT ? branches.store().pendingReason(owner, key) : Optional.empty();
+        return pending.isPresent() ? new PhaseTwoPlan.Step.Busy(pending.get()) : plan.onFenceLookup(kind);
+    }
+
+    private OrderResult complete(BranchKey key, BranchAction.Result result) {
+        if (result.result() == CommitResult.DONE) {
+            fireCallbacks(key, true);
+        } else if (result.result() == AbortResult.DONE) {
+            fireCallbacks(key, false);
+        }
+        return new OrderResult(result.result(), result.detail());
+    }
+
+    private void fireCallbacks(BranchKey key, boolean committed) {
+        callbacks.fire(key, committed);
+        held.fireCallbacks(key, committed);
+    }
+
+    /** Whether callbacks wait here for the outcome of this branch. */
+    boolean hasPendingCallbacks(BranchKey key) {
+        return callbacks.hasPending(key) || held.hasPendingCallbacks(key);
+    }
+
+    /**
+     * Runs the deferred callbacks of branches whose order went to another instance. Only a fence row proves that a
+     * branch is finished: without one, it may be about to be prepared or to get its tombstone.
+     *
+     * @return the finished branches
+     */
+    Set<BranchKey> fireCompletedCallbacks(Collection<BranchKey> awaited) {
+        Map<BranchKey, FenceKind> finished = journal.findAll(awaited);
+        finished.forEach((key, kind) -> fireCallbacks(key, kind == FenceKind.WORK));
+        return finished.keySet();
+    }
+
+    private WriteResult perform(BranchAction action, BranchKey key, String gid, @Nullable String role) {
+        if (action instanceof BranchAction.WriteTombstone) {
+            boolean written = journal.writeTombstone(key);
+            return new WriteResult(written ? PhaseTwoPlan.Effect.DONE : PhaseTwoPlan.Effect.LOST_RACE, written);
+        }
+        boolean commit = action instanceof BranchAction.CommitPrepared;
+        if (!commit && !(action instanceof BranchAction.RollBackPrepared)) {
+            throw new IllegalArgumentException("not to be performed: " + action);
+        }
+        BranchStore store = branches.store();
+        WriteResult writeResult = commit ? store.commit(owner, gid, role) : store.rollBack(owner, gid, role);
+        if (writeResult.effect() == PhaseTwoPlan.Effect.DONE) {
+            branches.releaseSlot(gid, commit);
+        }
+        return writeResult;
+    }
+
+    private static OrderResult retryLater(Order order, String reason) {
+        return switch (order) {
+            case PREPARE -> throw new IllegalStateException(reason + "; retry later");
+            case COMMIT -> new OrderResult(CommitResult.RETRY, reason);
+            case ABORT -> new OrderResult(AbortResult.RETRY, reason);
+        };
+    }
+}

@@ -1,0 +1,106 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Tests when writes outside a global transaction are logged, and when they are rejected. */
+@ExtendWith(OutputCaptureExtension.class)
+class OutsideWritesTest {
+
+    private final SQLException readOnly = new SQLException("cannot execute INSERT", "25006");
+
+    private static OutsideWrites ready(Mode mode) {
+        OutsideWrites writes = new OutsideWrites(mode, new CallSites(List.of("dev.concordat.participant")), () -> 0);
+        writes.onApplicationReady();
+        return writes;
+    }
+
+    private static long warnings(CapturedOutput output) {
+        return output.getAll()
+                .lines()
+                .filter(line -> line.contains("A write outside of any global transaction is committed"))
+                .count();
+    }
+
+    @Test
+    void writingCallSiteIsLoggedOnce(CapturedOutput output) {
+        OutsideWrites writes = ready(Mode.WARN);
+
+        for (int i = 0; i < 3; i++) {
+            writes.onWrite();
+        }
+        writes.onWrite();
+
+        assertThat(warnings(output)).isEqualTo(2);
+        assertThat(output).contains("OutsideWritesTest.writingCallSiteIsLoggedOnce(OutsideWritesTest.java:");
+    }
+
+    @Test
+    void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).onWrite();
+        ready(Mode.ALLOW).onWrite();
+
+        assertThat(warnings(output)).isZero();
+    }
+
+    @Test
+    void onlyRefuseModeMakesTheServerRejectWritesWithARemedy() {
+        assertThat(ready(Mode.WARN).areRefused()).isFalse();
+        assertThat((Throwable) ready(Mode.WARN).translateFailure(readOnly)).isSameAs(readOnly);
+        OutsideWrites refusing = ready(Mode.REFUSE);
+
+        assertThat(refusing.areRefused()).isTrue();
+        assertThat((Throwable) refusing.translateFailure(readOnly))
+                .hasMessageContaining("concordat.participant.writes-outside")
+                .hasMessageContaining("@GlobalTransactional")
+                .hasCause(readOnly);
+    }
+
+    /** The server is queried in the first, second, fourth and eighth local transaction. */
+    @Test
+    void callSiteThatKeepsReadingIsCheckedLessAndLessOften(CapturedOutput output) throws SQLException {
+        ScriptedDatabase server = new ScriptedDatabase("app").returnValue("pg_current_xact_id_if_assigned", null);
+        OutsideWrites writes = ready(Mode.WARN);
+
+        for (int i = 0; i < 15; i++) {
+            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+        }
+
+        assertThat(server.sent()).hasSize(4);
+        assertThat(warnings(output)).isZero();
+    }
+
+    @Test
+    void callSiteFoundToWriteIsLoggedAndNotCheckedAgain(CapturedOutput output) throws SQLException {
+        ScriptedDatabase server = new ScriptedDatabase("app").returnValue("pg_current_xact_id_if_assigned", "77");
+        OutsideWrites writes = ready(Mode.WARN);
+
+        for (int i = 0; i < 2; i++) {
+            writes.beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+        }
+
+        assertThat(server.sent()).hasSize(1);
+        assertThat(warnings(output)).isOne();
+    }
+
+    @Test
+    void sendsNoQueryDuringStartupOrWhenNothingIsLogged() throws SQLException {
+        ScriptedDatabase server = new ScriptedDatabase("app");
+
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0)
+                .beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+        ready(Mode.REFUSE).beforeCommit(server.getConnection(), PostgresTestSupport.driver(server.getConnection()));
+
+        assertThat(server.sent()).isEmpty();
+    }
+}

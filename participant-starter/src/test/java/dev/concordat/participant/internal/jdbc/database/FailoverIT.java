@@ -1,0 +1,208 @@
+package dev.concordat.participant.internal.jdbc.database;
+
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.PooledService;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Tests a primary with a synchronous standby that is stopped, and promoted in the last test. */
+@ExtendWith(OutputCaptureExtension.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
+class FailoverIT {
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String WAITING = " from pg_stat_activity where wait_event = 'SyncRep'";
+
+    private final LocalPostgres primary = LocalPostgres.start();
+    private final Database database = primary.createDatabase();
+    private final JdbcFixture fixture = new JdbcFixture(database).withTables();
+    private final JdbcFixture admin = new JdbcFixture(primary.admin());
+    private final LocalPostgres standby = primary.startStandby();
+
+    @BeforeAll
+    void awaitStreaming() {
+        await().atMost(LIMIT)
+                .until(() -> admin.query("select state from pg_stat_replication"), List.of("streaming")::equals);
+    }
+
+    @AfterAll
+    void stop() {
+        standby.close();
+        primary.close();
+    }
+
+    private void synchronousStandbys(String names, String state) {
+        admin.execute("alter system set synchronous_standby_names = '" + names + "'");
+        admin.execute("select pg_reload_conf()");
+        await().atMost(LIMIT)
+                .until(() -> admin.query("select sync_state from pg_stat_replication"), List.of(state)::equals);
+        // The checkpointer activates the setting, and reloads its configuration before a checkpoint.
+        admin.execute("checkpoint");
+    }
+
+    private static String insert(String text) {
+        return "insert into note values ('" + text + "')";
+    }
+
+    private void withStandbyStopped(Runnable test) {
+        synchronousStandbys("*", "sync");
+        standby.stop();
+        try {
+            test.run();
+        } finally {
+            standby.restart();
+        }
+    }
+
+    /** Cancels or terminates the next session that waits for the standby. */
+    private CompletableFuture<Void> interruptTheWait(String function) {
+        return CompletableFuture.runAsync(
+                () -> await().atMost(LIMIT).until(() -> !admin.query("select " + function + "(pid)" + WAITING)
+                        .isEmpty()),
+                task -> new Thread(task).start());
+    }
+
+    /** Repeats an order until it gets a final result, as the coordinator does. */
+    private void awaitResult(Order order, BranchKey key, Object result) {
+        await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IllegalStateException.class)
+                .until(() -> fixture.resource().execute(order, key).result(), result::equals);
+    }
+
+    @Test
+    void aPrepareThatTheStandbyLacksIsNoYesVote() {
+        withStandbyStopped(() -> {
+            CompletableFuture<Void> interrupted = interruptTheWait("pg_terminate_backend");
+            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("lost answer"))))
+                    .isInstanceOf(SQLException.class);
+            interrupted.join();
+
+            assertThat(fixture.prepared()).hasSize(1);
+            assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThatThrownBy(() -> fixture.resource().execute(Order.PREPARE, fixture.key("1")))
+                    .hasMessageContaining("synchronous standby");
+        });
+
+        awaitResult(Order.PREPARE, fixture.key("1"), Vote.PREPARED);
+        awaitResult(Order.ABORT, fixture.key("1"), AbortResult.DONE);
+        assertThat(fixture.query("select branch from concordat_fence")).containsOnly("1");
+    }
+
+    @Test
+    void aPrepareWhoseWaitWasCanceledIsNoYesVote() {
+        withStandbyStopped(() -> {
+            CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
+            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("canceled"))))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("synchronous standby");
+            interrupted.join();
+        });
+
+        awaitResult(Order.ABORT, fixture.key("1"), AbortResult.DONE);
+    }
+
+    @Test
+    void aCommitThatTheStandbyLacksIsNotDone() throws SQLException {
+        fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("committed")));
+        BranchKey key = fixture.key("1");
+
+        withStandbyStopped(() -> {
+            CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
+            assertThat(fixture.resource().execute(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+            interrupted.join();
+
+            assertThat(fixture.notes()).contains("committed");
+            assertThat(fixture.resource().execute(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+        });
+
+        awaitResult(Order.COMMIT, key, CommitResult.DONE);
+    }
+
+    @Test
+    void aReplicaIsReadWithoutTagsAndAsynchronousReplicationIsReported(CapturedOutput output) {
+        synchronousStandbys("", "async");
+
+        try (PooledService service =
+                new PooledService(Map.of("writer", database, "reader", standby.copyOf(database)))) {
+            assertThat(output).contains("synchronous_standby_names is empty").doesNotContain("connects to a standby");
+            assertThat(service.call("select text from note", "reader")).isEmpty();
+            BranchKey key = service.call(insert("untagged"), "writer").get(0);
+
+            assertThat(key.branch().value()).isEqualTo("1");
+            assertThat(service.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+            assertThat(service.health().getStatus()).isEqualTo(Status.UP);
+        }
+    }
+
+    @Test
+    @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
+    void aServiceThatStartsOnTheStandbyParticipatesAfterThePromotion(CapturedOutput output) throws SQLException {
+        synchronousStandbys("*", "sync");
+        fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("before")));
+        BranchKey before = fixture.key("1");
+        Database onStandby = standby.copyOf(database);
+        try (Connection reader = fixture.connect(onStandby.connect());
+                PooledService service = new PooledService(Map.of("bank", onStandby))) {
+            run(reader, "select 1");
+            primary.crash();
+
+            assertThat(output).contains("connects to a standby");
+            assertThat(service.health().getStatus()).isEqualTo(Status.DOWN);
+            assertThat(service.send(Order.COMMIT, before)).isEqualTo(CommitResult.RETRY);
+            assertThat(service.send(Order.ABORT, PooledService.newKey("1"))).isEqualTo(AbortResult.RETRY);
+            assertThatThrownBy(() -> service.call(insert("early"), "bank")).hasMessageContaining("on a standby");
+
+            standby.promote();
+
+            await().atMost(LIMIT).until(() -> service.health().getStatus(), Status.UP::equals);
+            assertThat(service.send(Order.COMMIT, before)).isEqualTo(CommitResult.DONE);
+            assertThat(service.send(
+                            Order.COMMIT, service.call(insert("after"), "bank").get(0)))
+                    .isEqualTo(CommitResult.DONE);
+            // Phase two for this connection still connects to the former primary.
+            assertThatThrownBy(() -> run(reader, insert("stranded"))).hasMessageContaining("began on a standby");
+        }
+        assertThat(new JdbcFixture(onStandby).notes()).contains("before", "after");
+        assertThat(new JdbcFixture(onStandby).prepared()).isEmpty();
+    }
+
+    private void run(Connection connection, String sql) throws SQLException {
+        BranchScope.Binding binding = fixture.begin();
+        try {
+            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, sql));
+        } finally {
+            binding.close();
+        }
+    }
+}
