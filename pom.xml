@@ -714,7 +714,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Pmutation -pl participant-starter,coordinator -am test: mutates the code and counts the mutants that the
+    <!-- mvn -Pmutation -pl participant-starter/core,coordinator -am test: mutates the code and counts the mutants that the
          unit tests kill. -->
     <profile>
       <id>mutation</id>

@@ -314,6 +314,23 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- Fixtures that the core's unit tests and the starter's integration tests share. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>core/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -328,31 +345,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>mutation</id>
-      <properties>
-        <targetClasses>dev.concordat.participant.*</targetClasses>
-        <targetTests>dev.concordat.participant.*</targetTests>
-        <!-- Only tests with an application context can verify which beans exist (docs/testing.md). -->
-        <excludedClasses>dev.concordat.participant.autoconfigure.*AutoConfiguration,dev.concordat.participant.autoconfigure.*AutoConfiguration$*</excludedClasses>
-        <mutation.threshold>90</mutation.threshold>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <configuration>
-              <excludedTestClasses combine.children="append">
-                <param>*EmbeddedApplicationTest</param>
-                <!-- Inspects classes without running them. -->
-                <param>*UserBeansTest</param>
-              </excludedTestClasses>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -16,7 +16,8 @@ public final class Main {
     public static void main(String[] arguments) {
         int javaVersion = Runtime.version().feature();
         if (javaVersion < OlderJava.REQUIRED_VERSION) {
-            System.err.println(OlderJava.errorMessage(javaVersion, OlderJava.jdkDirectories(Path.of(System.getProperty("user.home")))));
+            System.err.println(OlderJava.errorMessage(
+                    javaVersion, OlderJava.jdkDirectories(Path.of(System.getProperty("user.home")))));
             System.exit(1);
         }
         CoordinatorApplication.main(arguments);

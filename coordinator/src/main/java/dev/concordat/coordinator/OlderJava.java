@@ -33,9 +33,10 @@ final class OlderJava {
         return "Concordat needs Java " + REQUIRED_VERSION + " or newer, and this is Java " + currentVersion + ". "
                 + jdkDirectories.stream()
                         .flatMap(OlderJava::suitableJdksIn)
-                        .min(Comparator.comparingInt(OlderJava::featureVersion).thenComparing(Comparator.naturalOrder()))
-                        .map(jdk -> "There is one on this machine. Use it in this terminal by:\n\n  export PATH="
-                                + jdk + "/bin:$PATH\n")
+                        .min(Comparator.comparingInt(OlderJava::featureVersion)
+                                .thenComparing(Comparator.naturalOrder()))
+                        .map(jdk -> "There is one on this machine. Use it in this terminal by:\n\n  export PATH=" + jdk
+                                + "/bin:$PATH\n")
                         .orElse("Install one, for example from https://adoptium.net.");
     }
 
@@ -43,7 +44,8 @@ final class OlderJava {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries
                     .flatMap(entry -> Stream.of(entry, entry.resolve("Contents/Home")))
-                    .filter(java -> featureVersion(java) >= REQUIRED_VERSION && Files.isExecutable(java.resolve("bin/java")))
+                    .filter(java ->
+                            featureVersion(java) >= REQUIRED_VERSION && Files.isExecutable(java.resolve("bin/java")))
                     .toList()
                     .stream();
         } catch (IOException absent) {

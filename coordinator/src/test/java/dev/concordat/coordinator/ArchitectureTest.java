@@ -1,10 +1,10 @@
 package dev.concordat.coordinator;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -126,7 +126,12 @@ class ArchitectureTest {
             Map.entry("cli.client", List.of("cli.audit", "cli", "cli.aot")));
 
     @ArchTest
-    static final ArchRule COMMANDS_ARE_NOT_NAMED_LIKE_QUERIES = noMethods().that().haveRawReturnType(void.class).should().haveNameMatching("(is|has)([A-Z].*)?").because("a call would read as a query whose result is ignored");
+    static final ArchRule COMMANDS_ARE_NOT_NAMED_LIKE_QUERIES = noMethods()
+            .that()
+            .haveRawReturnType(void.class)
+            .should()
+            .haveNameMatching("(is|has)([A-Z].*)?")
+            .because("a call would read as a query whose result is ignored");
 
     @ArchTest
     static final ArchRule LAYER_DEPENDENCIES = layerRule();
@@ -158,7 +163,8 @@ class ArchitectureTest {
     static final ArchRule EVERY_PACKAGE_IS_IN_A_LAYER = classes()
             .should()
             .resideInAnyPackage(Stream.concat(
-                            Stream.of(BASE), ALLOWED_DEPENDENTS.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
+                            Stream.of(BASE),
+                            ALLOWED_DEPENDENTS.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
                     .toArray(String[]::new))
             .because("no rule would check an unlisted package");
 

@@ -27,7 +27,8 @@ class CoordinatorApplicationTest {
     void misspeltCommandOrCommandAfterAnOptionStartsNoNode() {
         assertThat(CoordinatorApplication.nonOptionArguments("audits")).containsExactly("audits");
         assertThat(CoordinatorApplication.nonOptionArguments("--json", "audit")).containsExactly("audit");
-        assertThat(CoordinatorApplication.nonOptionArguments("-Dserver.port=8700")).hasSize(1);
+        assertThat(CoordinatorApplication.nonOptionArguments("-Dserver.port=8700"))
+                .hasSize(1);
     }
 
     @Test
@@ -37,6 +38,7 @@ class CoordinatorApplicationTest {
                 .asString()
                 .startsWith("Concordat could not start. 'audits' is no option")
                 .contains("a command, such as status or help, must be the first argument");
-        assertThat(CoordinatorApplication.errorMessage(List.of("password=hunter2"))).doesNotContain("hunter2");
+        assertThat(CoordinatorApplication.errorMessage(List.of("password=hunter2")))
+                .doesNotContain("hunter2");
     }
 }

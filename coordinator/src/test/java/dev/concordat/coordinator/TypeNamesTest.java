@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that a simple name identifies one top-level type in each module of the repository. */
 class TypeNamesTest {
     static Stream<Path> sourceDirectories() {
-        return modules(new File("..")).map(module -> module.toPath().resolve("src")).filter(Files::isDirectory);
+        return modules(new File(".."))
+                .map(module -> module.toPath().resolve("src"))
+                .filter(Files::isDirectory);
     }
 
     private static Stream<File> modules(File parent) {

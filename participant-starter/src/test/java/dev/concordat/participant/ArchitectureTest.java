@@ -1,8 +1,8 @@
 package dev.concordat.participant;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,7 +88,12 @@ class ArchitectureTest {
     private static final String[] PURE = {BASE + ".branch", INTERNAL + "branch", INTERNAL + "request"};
 
     @ArchTest
-    static final ArchRule commandsAreNotNamedLikeQueries = noMethods().that().haveRawReturnType(void.class).should().haveNameMatching("(is|has)([A-Z].*)?").because("a call would read as a query whose result is ignored");
+    static final ArchRule commandsAreNotNamedLikeQueries = noMethods()
+            .that()
+            .haveRawReturnType(void.class)
+            .should()
+            .haveNameMatching("(is|has)([A-Z].*)?")
+            .because("a call would read as a query whose result is ignored");
 
     @ArchTest
     static void onlyTheApiIsPublicOutsideInternal(JavaClasses all) {

@@ -246,7 +246,8 @@ class ConversationRulesIT {
         String ours = transaction;
         await().atMost(Duration.ofSeconds(10)).until(() -> {
             newTransaction();
-            HttpResponse<String> response = http.send(request(leaving.url("/write/late"), "1"), BodyHandlers.ofString());
+            HttpResponse<String> response =
+                    http.send(request(leaving.url("/write/late"), "1"), BodyHandlers.ofString());
             order(leaving, "abort");
             return response.statusCode() == 503 && response.body().contains("this instance is shutting down");
         });

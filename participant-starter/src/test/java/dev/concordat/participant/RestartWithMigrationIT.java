@@ -149,13 +149,14 @@ class RestartWithMigrationIT {
 
     static Stream<Arguments> changesAndDecisions() {
         return Stream.of(SchemaChange.values())
-                .flatMap(schemaChange -> Stream.of(Arguments.of(schemaChange, "commit"), Arguments.of(schemaChange, "abort")));
+                .flatMap(schemaChange ->
+                        Stream.of(Arguments.of(schemaChange, "commit"), Arguments.of(schemaChange, "abort")));
     }
 
     @ParameterizedTest
     @MethodSource("changesAndDecisions")
-    void decisionFinishesTheBranchWhileTheSchemaChangeWaits(SchemaChange schemaChange, String decision, CapturedOutput output)
-            throws Exception {
+    void decisionFinishesTheBranchWhileTheSchemaChangeWaits(
+            SchemaChange schemaChange, String decision, CapturedOutput output) throws Exception {
         leavePreparedBranch();
         coordinator.respondWith(request -> respond(request, DOWNTIME, decision));
 

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.TransactionId;
@@ -39,7 +39,8 @@ final class AbortCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        List<TransactionId> transactions = ids.stream().map(TransactionLookup::parseId).toList();
+        List<TransactionId> transactions =
+                ids.stream().map(TransactionLookup::parseId).toList();
         String body = new JsonMapper().writeValueAsString(new AbortRequest(reason, List.of()));
         List<Result> results =
                 transactions.stream().map(id -> abort(session, id, body)).toList();
@@ -53,9 +54,11 @@ final class AbortCommand implements ShellCommand {
     }
 
     private static Result abort(Session session, TransactionId id, String body) {
-        CoordinatorResponse response = session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
+        CoordinatorResponse response =
+                session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
         return response.isProblem()
-                ? new Result(id.value(), false, String.valueOf(response.failure().getMessage()))
+                ? new Result(
+                        id.value(), false, String.valueOf(response.failure().getMessage()))
                 : new Result(id.value(), true, "Aborted. Participants roll back at their next inquiry.");
     }
 }

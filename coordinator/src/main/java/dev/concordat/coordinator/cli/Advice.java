@@ -25,8 +25,10 @@ final class Advice {
         String openBranches = open == 1 ? "1 branch has" : open + " branches have";
         return switch (view.status()) {
             case "active" -> "Nothing is decided yet.";
-            case "committing" -> "The decision is to commit, which cannot be undone; " + openBranches + " not acknowledged it.";
-            case "aborting" -> "The decision is to abort, which cannot be undone; " + openBranches + " not acknowledged it.";
+            case "committing" ->
+                "The decision is to commit, which cannot be undone; " + openBranches + " not acknowledged it.";
+            case "aborting" ->
+                "The decision is to abort, which cannot be undone; " + openBranches + " not acknowledged it.";
             case "committed", "aborted" ->
                 view.branches().stream().anyMatch(branch -> branch.state().equals("resolved-by-operator"))
                         ? "The decision is to " + view.decision()
@@ -99,7 +101,8 @@ final class Advice {
         } else if (error.startsWith("retry")) {
             advice = participant + " is running but cannot execute the decision: fix the cause of its error.";
         } else if (error.contains("Foreign cluster")) {
-            advice = participant + " belongs to another cluster: set concordat.cluster-id to the same in coordinators and"
+            advice = participant
+                    + " belongs to another cluster: set concordat.cluster-id to the same in coordinators and"
                     + " services.";
         } else {
             advice = "Start " + participant + " if it is down, and fix the cause of the error.";

@@ -46,8 +46,9 @@ final class ClusterChecks {
                     node.node(),
                     "It does not answer from here" + (node.url() == null ? "" : " at " + node.url()) + ": "
                             + node.silence() + ".",
-                    NextStep.of("Start it with the same concordat.data-dir; if its disk is gone, replace it by a new node"
-                            + " (docs/operations.md, Replace a node).")));
+                    NextStep.of(
+                            "Start it with the same concordat.data-dir; if its disk is gone, replace it by a new node"
+                                    + " (docs/operations.md, Replace a node).")));
         }
         List<ClusterFinding> findings = new ArrayList<>();
         if (!node.isReady() && node.condition() != null) {
@@ -72,7 +73,8 @@ final class ClusterChecks {
             case "starting", "catching-up", "restored" ->
                 ClusterFinding.note(node.node(), text, NextStep.of("Wait; this is temporary."));
             case "sick" ->
-                ClusterFinding.warning(node.node(), text, NextStep.of("Free space on its disk, or find out why it hangs."));
+                ClusterFinding.warning(
+                        node.node(), text, NextStep.of("Free space on its disk, or find out why it hangs."));
             case "not-a-member" ->
                 ClusterFinding.warning(node.node(), text, NextStep.of("Add it to the cluster, or shut it down."));
             default -> ClusterFinding.warning(node.node(), text, NextStep.of("Check the other nodes and the network."));
@@ -110,7 +112,8 @@ final class ClusterChecks {
     }
 
     /** Returns the findings about the participants' instances. */
-    static List<ClusterFinding> checkParticipants(List<ParticipantReading> participants, List<ParticipantBacklog> backlogs, Instant now) {
+    static List<ClusterFinding> checkParticipants(
+            List<ParticipantReading> participants, List<ParticipantBacklog> backlogs, Instant now) {
         List<ClusterFinding> findings = new ArrayList<>();
         for (ParticipantReading participant : participants) {
             if (participant.up() == 0) {
@@ -125,8 +128,8 @@ final class ClusterChecks {
             } else if (!participant.circuit().equals("closed")) {
                 findings.add(ClusterFinding.warning(
                         participant.participant(),
-                        "Calls to it fail and are suspended for a while (circuit " + participant.circuit() + "), although "
-                                + pluralize(participant.up(), "instance") + " registered.",
+                        "Calls to it fail and are suspended for a while (circuit " + participant.circuit()
+                                + "), although " + pluralize(participant.up(), "instance") + " registered.",
                         NextStep.of(
                                 "Check that the coordinators can reach the URL that it registers. Its log and the last"
                                         + " error of its branches have details:",
@@ -160,8 +163,9 @@ final class ClusterChecks {
                 findings.add(ClusterFinding.note(
                         node.node(),
                         "Its disk has " + free / MEGABYTE + " MB left.",
-                        NextStep.of("Free disk space before it falls below concordat.disk.min-free, where the node rejects"
-                                + " new work.")));
+                        NextStep.of(
+                                "Free disk space before it falls below concordat.disk.min-free, where the node rejects"
+                                        + " new work.")));
             }
         });
         findings.addAll(checkVersions(cluster));
@@ -192,7 +196,8 @@ final class ClusterChecks {
                 ? List.of(ClusterFinding.note(
                         "this machine",
                         "Its clock differs from the nodes' by "
-                                + Ages.format(clockOffset(slowest).abs()) + "; ages that are shown here are wrong by as much.",
+                                + Ages.format(clockOffset(slowest).abs())
+                                + "; ages that are shown here are wrong by as much.",
                         NextStep.of("Set the clocks by NTP.")))
                 : List.of();
     }

@@ -18,7 +18,8 @@ final class ClusterCommand implements ShellCommand {
     public Verdict run(Session session) {
         ClusterReading cluster = ClusterSurvey.of(session.coordinators(), true);
         List<ClusterFinding> findings = ClusterChecks.checkNodes(cluster, session.now());
-        session.print(cluster, () -> text(cluster, session.now()) + ClusterReport.findings(findings, session.invocation()));
+        session.print(
+                cluster, () -> text(cluster, session.now()) + ClusterReport.findings(findings, session.invocation()));
         return ClusterReport.verdict(findings);
     }
 

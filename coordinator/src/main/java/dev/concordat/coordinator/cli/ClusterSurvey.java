@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.ClusterClient;
+import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.ProbeResponse;
 import java.io.IOException;
 import java.net.URI;
@@ -73,7 +73,8 @@ final class ClusterSurvey {
         return new ClusterReading(
                 text(preferredView, "leader"),
                 preferredView.path("term").asLong(0),
-                runConcurrently(preferredView.path("members")
+                runConcurrently(preferredView
+                        .path("members")
                         .valueStream()
                         .map(member -> (Callable<NodeReading>) () -> node(member, urlsByNode.get(name(member))))
                         .toList()),
@@ -140,8 +141,8 @@ final class ClusterSurvey {
     }
 
     private @Nullable Long diskFree(URI url) throws IOException {
-        Matcher line =
-                DISK_FREE.matcher(clusterClient.probe(url, "actuator/prometheus").text());
+        Matcher line = DISK_FREE.matcher(
+                clusterClient.probe(url, "actuator/prometheus").text());
         return line.find() ? (long) Double.parseDouble(line.group(1)) : null;
     }
 

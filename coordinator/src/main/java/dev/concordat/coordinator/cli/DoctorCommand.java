@@ -32,12 +32,13 @@ final class DoctorCommand implements ShellCommand {
         List<ClusterFinding> findings = new ArrayList<>(ClusterChecks.checkNodes(cluster, now));
         findings.addAll(ClusterChecks.checkEnvironment(cluster, now));
         if (cluster.leader() != null) {
-            List<ParticipantBacklog> backlogs = ParticipantBacklog.of(session.transactions().undelivered().views());
+            List<ParticipantBacklog> backlogs =
+                    ParticipantBacklog.of(session.transactions().undelivered().views());
             List<ClusterFinding> backlogFindings = ClusterChecks.checkBacklogs(backlogs, now);
             findings.addAll(backlogFindings);
             ClusterChecks.checkParticipants(participants(session), backlogs, now).stream()
-                    .filter(clusterFinding ->
-                            backlogFindings.stream().noneMatch(other -> other.subject().equals(clusterFinding.subject())))
+                    .filter(clusterFinding -> backlogFindings.stream()
+                            .noneMatch(other -> other.subject().equals(clusterFinding.subject())))
                     .forEach(findings::add);
         }
         UndecidedTransactions undecidedTransactions = UndecidedTransactions.read(session.coordinators(), cluster);

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.internal.DurationText;
@@ -185,7 +185,8 @@ final class ListCommand implements ShellCommand {
     private String hints(List<TransactionView> views, String next, Session session) {
         List<NextStep> steps = new ArrayList<>();
         views.stream()
-                .filter(view -> view.branches().stream().anyMatch(ParticipantBacklog::isOpen) && view.decision() != null)
+                .filter(view ->
+                        view.branches().stream().anyMatch(ParticipantBacklog::isOpen) && view.decision() != null)
                 .reduce((newer, older) -> older)
                 .ifPresent(view -> steps.add(NextStep.of(
                         "See the oldest waiting transaction, and what to do about it:", "show", view.transaction())));

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.Printable;
 import java.net.URLEncoder;

@@ -45,9 +45,12 @@ record ParticipantBacklog(
     /** Returns a summary for each participant with open branches, worst first. */
     static List<ParticipantBacklog> of(List<TransactionView> decided) {
         SortedMap<String, ParticipantBacklog> byParticipant = new TreeMap<>();
-        decided.stream().sorted(Comparator.comparing(ParticipantBacklog::decidedAt)).forEach(view -> view.branches().stream()
-                .filter(ParticipantBacklog::isOpen)
-                .forEach(branch -> byParticipant.merge(branch.participant(), ofBranch(view, branch), ParticipantBacklog::merge)));
+        decided.stream()
+                .sorted(Comparator.comparing(ParticipantBacklog::decidedAt))
+                .forEach(view -> view.branches().stream()
+                        .filter(ParticipantBacklog::isOpen)
+                        .forEach(branch -> byParticipant.merge(
+                                branch.participant(), ofBranch(view, branch), ParticipantBacklog::merge)));
         return byParticipant.values().stream().sorted(WORST_FIRST).toList();
     }
 

@@ -3,12 +3,12 @@ package dev.concordat.coordinator.cli;
 import dev.concordat.coordinator.cli.audit.Audit;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.ClusterClient;
-import dev.concordat.coordinator.cli.client.Invocation;
-import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.coordinator.cli.client.ClusterTarget;
 import dev.concordat.coordinator.cli.client.ClusterTargets;
+import dev.concordat.coordinator.cli.client.CoordinatorUrls;
+import dev.concordat.coordinator.cli.client.Invocation;
+import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.protocol.internal.UserInput;
 import java.io.PrintStream;
@@ -74,7 +74,8 @@ public final class Shell {
             args = new ArrayList<>(List.of(args.get(1), HELP));
         }
         if (AUDIT_COMMANDS.contains(args.getFirst()) && args.stream().anyMatch(HELP_ARGUMENTS::contains)) {
-            Objects.requireNonNull(commandLine(new CommonOptions()).getSubcommands().get(args.getFirst()))
+            Objects.requireNonNull(
+                            commandLine(new CommonOptions()).getSubcommands().get(args.getFirst()))
                     .usage(out, Ansi.OFF);
             return 0;
         }
@@ -95,14 +96,20 @@ public final class Shell {
         }
         String name = "";
         try {
-            ParseResult parsed = commandLine.parseArgs(args.toArray(String[]::new)).subcommand();
+            ParseResult parsed =
+                    commandLine.parseArgs(args.toArray(String[]::new)).subcommand();
             CommandLine command = parsed.commandSpec().commandLine();
             name = command.getCommandName();
             if (commonOptions.help) {
                 command.usage(out, Ansi.OFF);
                 return 0;
             }
-            return run((ShellCommand) command.getCommand(), commonOptions, Secrets.of(environment, commonOptions.tokenFile), out, err)
+            return run(
+                            (ShellCommand) command.getCommand(),
+                            commonOptions,
+                            Secrets.of(environment, commonOptions.tokenFile),
+                            out,
+                            err)
                     .exitCode();
         } catch (ParameterException malformed) {
             err.println(UsageErrors.format(malformed));
@@ -137,16 +144,19 @@ public final class Shell {
             commandLine.addSubcommand(sub);
         }
         Audit.commands().forEach(commandLine::addSubcommand);
-        return commandLine.registerConverter(Path.class, text -> Path.of(UserInput.path(text)))
+        return commandLine
+                .registerConverter(Path.class, text -> Path.of(UserInput.path(text)))
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(WIDTH);
     }
 
-    private static Verdict run(ShellCommand command, CommonOptions commonOptions, Secrets secrets, PrintStream out, PrintStream err) {
+    private static Verdict run(
+            ShellCommand command, CommonOptions commonOptions, Secrets secrets, PrintStream out, PrintStream err) {
         List<ClusterTarget> configured = ClusterTargets.parse(commonOptions.coordinators);
         List<URI> allUrls = ClusterTargets.urls(configured);
         if (secrets.token() != null) {
-            CoordinatorUrls.unencrypted(allUrls).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
+            CoordinatorUrls.unencrypted(allUrls)
+                    .forEach(url -> err.println("the token goes to " + url + " unencrypted"));
         }
         Function<List<URI>, Session> sessionFactory = urls -> new Session(
                 new ClusterClient(
@@ -162,7 +172,8 @@ public final class Shell {
             return command.run(sessionFactory.apply(allUrls));
         }
         Map<String, Session> sessions = new LinkedHashMap<>();
-        targets.forEach(clusterTarget -> sessions.put(clusterTarget.label(), sessionFactory.apply(clusterTarget.urls())));
+        targets.forEach(
+                clusterTarget -> sessions.put(clusterTarget.label(), sessionFactory.apply(clusterTarget.urls())));
         return command.run(new Sessions(sessions, sessionFactory.apply(allUrls)));
     }
 }

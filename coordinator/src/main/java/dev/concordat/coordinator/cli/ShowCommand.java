@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
@@ -62,6 +62,7 @@ final class ShowCommand implements ShellCommand {
         Map.Entry<String, CoordinatorResponse> leastCertain = responses.values().entrySet().stream()
                 .min(Comparator.comparing(entry -> entry.getValue().slug().equals("transaction-unknown")))
                 .orElseThrow();
-        return TransactionLookup.notFoundFailure(sessions.of(leastCertain.getKey()), transaction, leastCertain.getValue());
+        return TransactionLookup.notFoundFailure(
+                sessions.of(leastCertain.getKey()), transaction, leastCertain.getValue());
     }
 }

@@ -43,8 +43,9 @@ final class StatusCommand implements ShellCommand {
     public Verdict run(Sessions sessions) {
         Sessions.Results<StatusResult> results = sessions.queryAll(StatusCommand::read);
         Verdict verdict = results.failures().isEmpty()
-                ? Collections.max(
-                        results.values().values().stream().map(StatusResult::verdict).toList())
+                ? Collections.max(results.values().values().stream()
+                        .map(StatusResult::verdict)
+                        .toList())
                 : Verdict.VIOLATIONS;
         List<JsonNode> documents = new ArrayList<>();
         StringBuilder text = new StringBuilder();
@@ -53,7 +54,8 @@ final class StatusCommand implements ShellCommand {
             text.append("cluster " + cluster + ": " + result.text() + "\n");
         });
         results.failures()
-                .forEach((cluster, problem) -> documents.add(Session.withClusterField(cluster, Map.of("error", problem))));
+                .forEach((cluster, problem) ->
+                        documents.add(Session.withClusterField(cluster, Map.of("error", problem))));
         sessions.overall()
                 .print(
                         new Overview(verdict.name().toLowerCase(Locale.ROOT), documents),
@@ -97,8 +99,8 @@ final class StatusCommand implements ShellCommand {
         StringBuilder text = new StringBuilder(ClusterReport.headline(cluster) + "\n\n");
         Table nodes = new Table("node", "role", "state", "url");
         cluster.nodes()
-                .forEach(node ->
-                        nodes.addRow(node.node(), node.role(), node.state(), Objects.requireNonNullElse(node.url(), "-")));
+                .forEach(node -> nodes.addRow(
+                        node.node(), node.role(), node.state(), Objects.requireNonNullElse(node.url(), "-")));
         text.append(nodes)
                 .append("\n")
                 .append(inDoubt(cluster, waiting, undecidedTransactions, now))
@@ -118,7 +120,11 @@ final class StatusCommand implements ShellCommand {
                         waiting.getFirst().oldest());
     }
 
-    private static String inDoubt(ClusterReading cluster, List<ParticipantBacklog> waiting, UndecidedTransactions undecidedTransactions, Instant now) {
+    private static String inDoubt(
+            ClusterReading cluster,
+            List<ParticipantBacklog> waiting,
+            UndecidedTransactions undecidedTransactions,
+            Instant now) {
         if (undecidedTransactions.transactions().isEmpty()) {
             return waiting(cluster, waiting, now);
         }

@@ -2,8 +2,8 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.Audit;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
@@ -65,7 +65,8 @@ final class TransactionLookup {
         Instant lostUntil = session.coordinators().lostUntil();
         boolean isLost = lostUntil != null && !id.createdAt().isAfter(lostUntil);
         String command = session.invocation()
-                .commandLine(List.of(isLost ? Audit.LOST : Audit.COMMAND, "--database=jdbc:postgresql://HOST:PORT/NAME"));
+                .commandLine(
+                        List.of(isLost ? Audit.LOST : Audit.COMMAND, "--database=jdbc:postgresql://HOST:PORT/NAME"));
         return isLost
                 ? new ClientFailure(
                         "Whether " + id

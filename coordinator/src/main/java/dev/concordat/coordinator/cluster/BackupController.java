@@ -44,7 +44,11 @@ final class BackupController {
     private final InstantSource clock;
 
     BackupController(
-            ClusterName name, ReplicatedLog log, Coordinator coordinator, OperatorActionLog actionLog, InstantSource clock) {
+            ClusterName name,
+            ReplicatedLog log,
+            Coordinator coordinator,
+            OperatorActionLog actionLog,
+            InstantSource clock) {
         this.actionLog = actionLog;
         this.name = name;
         this.log = log;

@@ -35,7 +35,11 @@ final class ClusterController {
     private final OperatorActionLog actionLog;
 
     ClusterController(
-            ClusterName clusterName, ReplicatedLog log, NodeUrls urls, MembershipService membershipService, OperatorActionLog actionLog) {
+            ClusterName clusterName,
+            ReplicatedLog log,
+            NodeUrls urls,
+            MembershipService membershipService,
+            OperatorActionLog actionLog) {
         this.clusterName = clusterName;
         this.actionLog = actionLog;
         this.log = log;

@@ -29,7 +29,8 @@ final class FeatureLevelInfo implements InfoContributor {
             nodes.put(node.node(), Map.of("featureLevel", node.level(), "build", node.build()));
         }
         builder.withDetail("build", BuildVersion.current())
-                .withDetail("featureLevel", Map.of("active", clusterNodes.level(), "supported", FeatureLevels.supported()))
+                .withDetail(
+                        "featureLevel", Map.of("active", clusterNodes.level(), "supported", FeatureLevels.supported()))
                 .withDetail("nodes", nodes);
     }
 }

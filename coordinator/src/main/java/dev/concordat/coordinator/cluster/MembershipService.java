@@ -28,7 +28,8 @@ final class MembershipService {
     }
 
     void addOrUpdate(String node, MemberRequest request) {
-        ClusterMembership.MemberSpec member = new ClusterMembership.MemberSpec(node, request.raftAddress(), request.votes());
+        ClusterMembership.MemberSpec member =
+                new ClusterMembership.MemberSpec(node, request.raftAddress(), request.votes());
         requireDone(node, membership.addOrUpdate(member, () -> rejectIfRemoved(node)));
         urls.set(node, request.url());
         LOGGER.atInfo()

@@ -20,7 +20,9 @@ public record NodeAddress(String node, @Nullable String url, String host, boolea
 
     /** Returns the host names that clients may use for this node. */
     public List<String> hosts() {
-        return url == null ? List.of(urlHost()) : List.of(urlHost(), URI.create(url).getHost());
+        return url == null
+                ? List.of(urlHost())
+                : List.of(urlHost(), URI.create(url).getHost());
     }
 
     private String urlHost() {

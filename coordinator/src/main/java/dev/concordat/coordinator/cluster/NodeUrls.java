@@ -69,7 +69,8 @@ final class NodeUrls {
     /** Records that the node is removed and must not rejoin. */
     void markRemoved(String node) {
         if (!isRemoved(node)
-                && !(coordinator.register(new Command.Register(ReservedNames.REMOVED_NODES, node, REMOVED_MARKER, PERMANENT_LEASE))
+                && !(coordinator.register(new Command.Register(
+                                ReservedNames.REMOVED_NODES, node, REMOVED_MARKER, PERMANENT_LEASE))
                         instanceof Reply.Leased)) {
             throw Problem.MEMBERSHIP_CONFLICT.because(
                     "Nothing was changed: the directory is full, so it cannot record that "

@@ -1,11 +1,11 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.security.AccessRules;
-import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.CertificateRules;
 import dev.concordat.coordinator.security.JwtAuthenticator;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.SecretFile;
+import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.TokenFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -56,7 +56,8 @@ final class AccessSettings {
             return token == null ? null : () -> token;
         }
         if (token != null) {
-            throw new InvalidConfigurationException(property + "-file", property + " is set as well", "Leave one of them out");
+            throw new InvalidConfigurationException(
+                    property + "-file", property + " is set as well", "Leave one of them out");
         }
         try {
             return SecretFile.open(Path.of(file));
@@ -120,7 +121,8 @@ final class AccessSettings {
     }
 
     private static @Nullable String token(String property, @Nullable String token) {
-        if (token != null && (token.length() < MIN_TOKEN_LENGTH || !token.chars().allMatch(c -> c > ' ' && c <= '~'))) {
+        if (token != null
+                && (token.length() < MIN_TOKEN_LENGTH || !token.chars().allMatch(c -> c > ' ' && c <= '~'))) {
             throw new InvalidConfigurationException(
                     property,
                     "the token is too short or holds spaces or characters beyond ASCII",

@@ -73,7 +73,8 @@ final class ConfiguredSslBundles {
                 && ssl.getClientAuth() != Ssl.ClientAuth.NONE;
     }
 
-    private static @Nullable ReloadingSslContext open(String property, @Nullable String name, BundleOpener bundleOpener) {
+    private static @Nullable ReloadingSslContext open(
+            String property, @Nullable String name, BundleOpener bundleOpener) {
         if (name == null) {
             return null;
         }

@@ -87,7 +87,8 @@ final class KnownProperties {
     private static boolean isTypo(ConfigurationPropertyName property) {
         String name = withBundleWildcard(property);
         return !DOCUMENTED.contains(name)
-                && DOCUMENTED.stream().anyMatch(documented -> EditDistance.between(documented, name) <= MAX_TYPO_DISTANCE);
+                && DOCUMENTED.stream()
+                        .anyMatch(documented -> EditDistance.between(documented, name) <= MAX_TYPO_DISTANCE);
     }
 
     /** Returns the property name with {@code *} in place of the bundle name. */

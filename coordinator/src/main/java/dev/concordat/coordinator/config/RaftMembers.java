@@ -59,7 +59,9 @@ final class RaftMembers {
 
     /** Configures a single-node cluster. No other node connects to its port, so any free one works. */
     private InitialMembers singleNode() {
-        String node = properties.nodeId() == null ? DEFAULT_NODE_ID : SettingsReader.requireValidName(NODE, properties.nodeId());
+        String node = properties.nodeId() == null
+                ? DEFAULT_NODE_ID
+                : SettingsReader.requireValidName(NODE, properties.nodeId());
         String address = properties.raft().address();
         RaftOptions.Member self = address == null
                 ? new RaftOptions.Member(node, InetAddress.getLoopbackAddress().getHostAddress(), freePort())
@@ -98,7 +100,9 @@ final class RaftMembers {
         }
         if (properties.raft().address() != null
                 && members.stream().noneMatch(member -> member.node().equals(node))) {
-            return joining(SettingsReader.requireValidName(NODE, node), properties.raft().address());
+            return joining(
+                    SettingsReader.requireValidName(NODE, node),
+                    properties.raft().address());
         }
         RaftOptions.Member self = self(node, members);
         String address = properties.raft().address();
@@ -142,7 +146,8 @@ final class RaftMembers {
         }
         return member(
                 MEMBERS,
-                SettingsReader.requireValidName(MEMBERS, entry.substring(0, equals).strip()),
+                SettingsReader.requireValidName(
+                        MEMBERS, entry.substring(0, equals).strip()),
                 entry.substring(equals + 1).strip());
     }
 
@@ -169,7 +174,8 @@ final class RaftMembers {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         } catch (IOException e) {
-            throw new InvalidConfigurationException(ADDRESS, "no free port was found: " + e.getMessage(), "Set it to host:port");
+            throw new InvalidConfigurationException(
+                    ADDRESS, "no free port was found: " + e.getMessage(), "Set it to host:port");
         }
     }
 }

@@ -105,7 +105,8 @@ final class Registrars {
         try {
             return name == null ? null : ReloadingSslContext.ofClient(bundles, name);
         } catch (InvalidBundleException fault) {
-            throw new InvalidConfigurationException(PREFIX + "ssl-bundle", String.valueOf(fault.getMessage()), fault.remedy());
+            throw new InvalidConfigurationException(
+                    PREFIX + "ssl-bundle", String.valueOf(fault.getMessage()), fault.remedy());
         }
     }
 

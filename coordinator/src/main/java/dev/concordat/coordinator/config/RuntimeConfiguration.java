@@ -3,7 +3,6 @@ package dev.concordat.coordinator.config;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ReplicatedLog;
-import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
@@ -17,6 +16,7 @@ import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -40,7 +40,8 @@ class RuntimeConfiguration {
 
     @Bean
     GroupCommit proposer(ReplicatedLog log, AdmissionLimiter admissionLimiter) {
-        return new GroupCommit(log, task -> Thread.ofVirtual().name("gather").start(task), admissionLimiter::hasAtMostOneRequest);
+        return new GroupCommit(
+                log, task -> Thread.ofVirtual().name("gather").start(task), admissionLimiter::hasAtMostOneRequest);
     }
 
     @Bean
@@ -114,6 +115,11 @@ class RuntimeConfiguration {
             NodeVitals vitals,
             AdmissionLimiter admissionLimiter) {
         return new Coordinator(
-                log, proposer, voting, completions, clock, new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter));
+                log,
+                proposer,
+                voting,
+                completions,
+                clock,
+                new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter));
     }
 }

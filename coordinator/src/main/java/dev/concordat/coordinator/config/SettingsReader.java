@@ -155,14 +155,20 @@ final class SettingsReader {
     private Duration maxLockTtl() {
         return properties.maxLockTtl() == null
                 ? Collections.max(List.of(DEFAULT_LOCK_TTL, properties.maxLifetime()))
-                : requireInRange("concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), MAX_DURATION);
+                : requireInRange(
+                        "concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), MAX_DURATION);
     }
 
     private Policy policy() {
-        Duration lifetime = requireInRange("concordat.max-lifetime", properties.maxLifetime(), Duration.ofSeconds(1), MAX_DURATION);
+        Duration lifetime =
+                requireInRange("concordat.max-lifetime", properties.maxLifetime(), Duration.ofSeconds(1), MAX_DURATION);
         Duration retention = properties.outcomeRetention() == null
                 ? lifetime
-                : requireInRange("concordat.outcome-retention", properties.outcomeRetention(), Duration.ofSeconds(1), MAX_DURATION);
+                : requireInRange(
+                        "concordat.outcome-retention",
+                        properties.outcomeRetention(),
+                        Duration.ofSeconds(1),
+                        MAX_DURATION);
         if (retention.compareTo(lifetime) < 0) {
             throw new InvalidConfigurationException(
                     "concordat.outcome-retention",

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.log.BackupHeader;
-import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.BackupRestorer;
+import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.protocol.Limits;
 import java.io.IOException;

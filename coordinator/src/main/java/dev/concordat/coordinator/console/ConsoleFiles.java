@@ -25,7 +25,8 @@ class ConsoleFiles implements WebMvcConfigurer {
 
     @Override
     public void addResourceHandlers(ResourceHandlerRegistry registry) {
-        requireRevalidation(registry.addResourceHandler("/console/assets/**").addResourceLocations("classpath:/console/"));
+        requireRevalidation(
+                registry.addResourceHandler("/console/assets/**").addResourceLocations("classpath:/console/"));
         requireRevalidation(registry.addResourceHandler("/console/lit/**")
                 .addResourceLocations("classpath:/META-INF/resources/webjars/lit-html/"
                         + new WebJarVersionLocator().version(LIT) + "/"));

@@ -70,10 +70,12 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             }
             List<StuckTransactions.StuckParticipant> participants = byParticipant.entrySet().stream()
                     .map(entry -> entry.getValue().toStuckParticipant(entry.getKey()))
-                    .sorted(Comparator.comparing((StuckTransactions.StuckParticipant participant) -> participant.hazards() == 0)
+                    .sorted(Comparator.comparing(
+                                    (StuckTransactions.StuckParticipant participant) -> participant.hazards() == 0)
                             .thenComparing(StuckTransactions.StuckParticipant::since))
                     .toList();
-            List<StuckTransactions.StuckParticipant> shown = participants.subList(0, Math.min(participants.size(), MAX_PARTICIPANTS_SHOWN));
+            List<StuckTransactions.StuckParticipant> shown =
+                    participants.subList(0, Math.min(participants.size(), MAX_PARTICIPANTS_SHOWN));
             return new InFlightSummary(
                     active,
                     committing,
@@ -109,7 +111,8 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             for (Branch branch : decided.branches().all()) {
                 if (isStuck(branch, decided.decidedAt())) {
                     hasStuckBranch = true;
-                    byParticipant.computeIfAbsent(branch.participant(), name -> new ParticipantTotals())
+                    byParticipant
+                            .computeIfAbsent(branch.participant(), name -> new ParticipantTotals())
                             .add(decided, branch);
                 }
             }
@@ -151,7 +154,8 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
         StuckTransactions.StuckParticipant toStuckParticipant(ParticipantName name) {
             List<StuckTransactions.StuckBranch> shown = new ArrayList<>(hazards);
             shown.addAll(others.subList(0, Math.min(others.size(), MAX_BRANCHES_SHOWN - hazards.size())));
-            return new StuckTransactions.StuckParticipant(name.value(), branches, hazardCount, since.instant(), List.copyOf(shown));
+            return new StuckTransactions.StuckParticipant(
+                    name.value(), branches, hazardCount, since.instant(), List.copyOf(shown));
         }
 
         private static StuckTransactions.StuckBranch toStuckBranch(Undelivered decided, Branch branch) {

@@ -83,8 +83,8 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
 
     private void tick() throws InterruptedException {
         Thread.sleep(PERIOD);
-        SecondStats secondStats =
-                throughputCounter.roll(clock.instant(), log.applied().table().unfinished().size());
+        SecondStats secondStats = throughputCounter.roll(
+                clock.instant(), log.applied().table().unfinished().size());
         if (hasViewers()) {
             publish(secondStats);
         }

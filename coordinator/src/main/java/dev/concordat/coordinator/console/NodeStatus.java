@@ -25,7 +25,8 @@ record NodeStatus(
         int remembered,
         SecondStats second) {
 
-    static NodeStatus of(Instant now, LogStatus status, InFlightSummary inFlightSummary, int remembered, SecondStats second) {
+    static NodeStatus of(
+            Instant now, LogStatus status, InFlightSummary inFlightSummary, int remembered, SecondStats second) {
         return new NodeStatus(
                 now,
                 status.node(),

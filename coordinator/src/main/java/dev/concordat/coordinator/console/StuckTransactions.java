@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param debtors participants that have not acknowledged: those with hazards first, then the longest overdue
  * @param moreDebtors the number of further participants that are not listed
  */
-record StuckTransactions(int transactions, @Nullable Instant since, int undecided, List<StuckParticipant> debtors, int moreDebtors) {
+record StuckTransactions(
+        int transactions, @Nullable Instant since, int undecided, List<StuckParticipant> debtors, int moreDebtors) {
 
     /**
      * A participant with stuck branches.

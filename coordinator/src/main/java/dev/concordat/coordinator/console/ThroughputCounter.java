@@ -43,7 +43,12 @@ final class ThroughputCounter {
         SecondStats secondStats = sampleCount == 0
                 ? new SecondStats(now, 0, 0, open, null, null)
                 : new SecondStats(
-                        now, commits, aborts, open, sorted[(sampleCount - 1) / 2], sorted[(sampleCount - 1) * P99 / PERCENT]);
+                        now,
+                        commits,
+                        aborts,
+                        open,
+                        sorted[(sampleCount - 1) / 2],
+                        sorted[(sampleCount - 1) * P99 / PERCENT]);
         commits = 0;
         aborts = 0;
         history.addLast(secondStats);

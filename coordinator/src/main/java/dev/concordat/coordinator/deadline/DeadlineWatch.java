@@ -69,7 +69,9 @@ final class DeadlineWatch implements AppliedListener {
             return;
         }
         LogTime now = new LogTime(clock.millis());
-        latest.expiredAt(now, MAX_ABORTS_PER_CHECK).stream().filter(inFlight::add).forEach(this::expire);
+        latest.expiredAt(now, MAX_ABORTS_PER_CHECK).stream()
+                .filter(inFlight::add)
+                .forEach(this::expire);
         boolean idle = nanos.getAsLong() - lastApplied >= settings.idle().toNanos();
         if ((idle || latest.locks().isDue(now)) && advancing.compareAndSet(false, true)) {
             propose(new Command.AdvanceTime(), () -> advancing.set(false));

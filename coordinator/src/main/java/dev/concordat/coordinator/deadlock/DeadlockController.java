@@ -44,7 +44,9 @@ final class DeadlockController {
         }
         DeadlockDetector.Findings findings = send(request);
         return new WaitsResponse(
-                findings.deadlocks().stream().map(DeadlockView::victim).toList(), findings.deadlocks(), findings.receipt());
+                findings.deadlocks().stream().map(DeadlockView::victim).toList(),
+                findings.deadlocks(),
+                findings.receipt());
     }
 
     @GetMapping("/v1/deadlocks")

@@ -129,7 +129,8 @@ final class DeadlockDetector implements AppliedListener {
 
     /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */
     private Optional<DeadlockView> deadlockOf(String waiter, String participant) {
-        VictimNotice notice = victims.getOrDefault(new VictimKey(waiter, null), victims.get(new VictimKey(waiter, participant)));
+        VictimNotice notice =
+                victims.getOrDefault(new VictimKey(waiter, null), victims.get(new VictimKey(waiter, participant)));
         if (notice != null) {
             return Optional.of(notice.deadlock());
         }
@@ -157,7 +158,8 @@ final class DeadlockDetector implements AppliedListener {
 
     /** Breaks the cycles whose victims wait for a transaction lock, and so learn of their abort from the log. */
     void detect() {
-        detect(victim -> victim.cancellingParticipant() == null && state.get().locks().isWaiting(victim.id()));
+        detect(victim ->
+                victim.cancellingParticipant() == null && state.get().locks().isWaiting(victim.id()));
     }
 
     /**
@@ -242,7 +244,9 @@ final class DeadlockDetector implements AppliedListener {
             if (recent.size() > MAX_RECENT) {
                 recent.removeLast();
             }
-            return victims.put(new VictimKey(deadlock.victim(), victim.cancellingParticipant()), new VictimNotice(redacted, nanos.getAsLong()))
+            return victims.put(
+                            new VictimKey(deadlock.victim(), victim.cancellingParticipant()),
+                            new VictimNotice(redacted, nanos.getAsLong()))
                     == null;
         });
     }

@@ -47,7 +47,9 @@ final class DeadlockRelay {
 
     /** Handles a request from another node. */
     byte[] serve(byte[] request) {
-        return detector.isLeader() ? json.writeValueAsBytes(handle(json.readValue(request, RelayedRequest.class))) : new byte[0];
+        return detector.isLeader()
+                ? json.writeValueAsBytes(handle(json.readValue(request, RelayedRequest.class)))
+                : new byte[0];
     }
 
     private Findings handle(RelayedRequest request) {

@@ -122,7 +122,9 @@ final class DeliveryPlan {
 
     /** Drops the deliveries of a transaction that needs no more. */
     void forget(TransactionId transaction) {
-        for (Map.Entry<BranchKey, PendingDelivery> next = firstOf(transaction); next != null; next = firstOf(transaction)) {
+        for (Map.Entry<BranchKey, PendingDelivery> next = firstOf(transaction);
+                next != null;
+                next = firstOf(transaction)) {
             remove(next.getValue());
         }
     }
@@ -164,14 +166,16 @@ final class DeliveryPlan {
 
     /** Reports the branches that an open circuit holds back, to distinguish them from those that are merely queued. */
     private void reportBlocked(CoordinatorState state, long now, List<Report> reports) {
-        List<PendingDelivery> batch = blockedByCircuit.subList(0, Math.min(blockedByCircuit.size(), MAX_BLOCKED_REPORTS));
+        List<PendingDelivery> batch =
+                blockedByCircuit.subList(0, Math.min(blockedByCircuit.size(), MAX_BLOCKED_REPORTS));
         for (PendingDelivery pendingDelivery : batch) {
             if (pendingDelivery.stage == PendingDelivery.Stage.WAITING
                     && !pendingDelivery.failureReported
                     && branches.get(pendingDelivery.key) == pendingDelivery) {
                 Outage outage = state.directory().outageOf(pendingDelivery.queue.callTarget.participant());
                 String cause = outage == null ? "" : ": " + outage.error();
-                reports.add(recordFailure(pendingDelivery, "not called yet, the participant is out of reach" + cause, now));
+                reports.add(
+                        recordFailure(pendingDelivery, "not called yet, the participant is out of reach" + cause, now));
             }
         }
         batch.clear();
@@ -284,7 +288,9 @@ final class DeliveryPlan {
         pendingDelivery.queue.scheduleAt(pendingDelivery, next);
         LogTime nextAttemptAt = new LogTime(Math.max(0, next));
         return new Report(
-                new Command.ReportFailure(pendingDelivery.key.transaction(), pendingDelivery.key.branch(), reason, nextAttemptAt), null);
+                new Command.ReportFailure(
+                        pendingDelivery.key.transaction(), pendingDelivery.key.branch(), reason, nextAttemptAt),
+                null);
     }
 
     /**
@@ -354,7 +360,8 @@ final class DeliveryPlan {
     private PendingDelivery enqueue(Delivery delivery, long now) {
         String holder = delivery.attempts() < MAX_ATTEMPTS_AT_HOLDER ? delivery.holder() : null;
         TargetQueue queue = queueFor(new CallTarget(delivery.participant(), delivery.callback(), holder));
-        PendingDelivery pendingDelivery = new PendingDelivery(DeliveryCall.key(delivery), queue, delivery.attempts(), now);
+        PendingDelivery pendingDelivery =
+                new PendingDelivery(DeliveryCall.key(delivery), queue, delivery.attempts(), now);
         branches.put(pendingDelivery.key, pendingDelivery);
         queue.add(pendingDelivery);
         reschedule(queue, now);

@@ -33,7 +33,8 @@ sealed interface DeliveryResult {
             }
             case CallResult.Unusable unusable -> fill(deliveryCall, responses, new Failed(unusable.reason(), false));
             case CallResult.NoAnswer noResponse -> fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
-            case CallResult.NotReached notReached -> fill(deliveryCall, responses, new Failed(notReached.reason(), true));
+            case CallResult.NotReached notReached ->
+                fill(deliveryCall, responses, new Failed(notReached.reason(), true));
             case CallResult.NotCalled notCalled -> fill(deliveryCall, responses, new Failed(notCalled.reason(), false));
         }
         return responses;

@@ -190,7 +190,8 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
             case Event.Applied applied -> current.onApplied(applied.effects(), now);
             case Event.CallCompleted completed -> {
                 if (completed.term() == plannedTerm) {
-                    current.onCallCompleted(completed.call(), completed.result(), now).forEach(report -> submit(plannedTerm, report));
+                    current.onCallCompleted(completed.call(), completed.result(), now)
+                            .forEach(report -> submit(plannedTerm, report));
                     notifyWaiters(current, completed.call());
                 }
             }

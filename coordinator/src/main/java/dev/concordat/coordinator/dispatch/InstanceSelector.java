@@ -48,8 +48,9 @@ final class InstanceSelector {
             return null;
         }
         skippedUntil.values().removeIf(until -> until <= now);
-        List<Instance> up =
-                registered.stream().filter(instance -> instance.isUp(state.now())).toList();
+        List<Instance> up = registered.stream()
+                .filter(instance -> instance.isUp(state.now()))
+                .toList();
         List<Instance> preferred = up.isEmpty() ? registered : up;
         List<Instance> healthy = preferred.stream()
                 .filter(instance -> !skippedUntil.containsKey(instance.address()))

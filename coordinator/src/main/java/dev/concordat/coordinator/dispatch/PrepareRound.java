@@ -50,7 +50,8 @@ final class PrepareRound implements VotingRound {
     }
 
     @Override
-    public RoundResult requestVotes(TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
+    public RoundResult requestVotes(
+            TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
         Map<TransactionId, TraceParent> traces = trace == null ? Map.of() : Map.of(id, trace);
         long deadline = System.nanoTime() + timeout.toNanos();
         BlockingQueue<VoteEvent> events = new LinkedBlockingQueue<>();
@@ -58,7 +59,13 @@ final class PrepareRound implements VotingRound {
         try {
             byTarget(branches).forEach((callTarget, branchIds) -> {
                 VotePlan plan = new VotePlan(
-                        id, callTarget, branchIds, deadline, settings, circuitBreakers, new InstanceSelector(callTarget, random.nextInt(1 << 20)));
+                        id,
+                        callTarget,
+                        branchIds,
+                        deadline,
+                        settings,
+                        circuitBreakers,
+                        new InstanceSelector(callTarget, random.nextInt(1 << 20)));
                 threads.add(Thread.ofVirtual().name("prepare").start(() -> run(plan, traces, events)));
             });
             return collect(branches.size(), events, deadline);
@@ -121,8 +128,8 @@ final class PrepareRound implements VotingRound {
     private List<VoteEvent.Voted> post(VotePlan plan, Map<TransactionId, TraceParent> traces, VotePlan.Step.Post post) {
         CallResult result;
         try {
-            result = gateway.post(
-                    new Callback(post.baseUrl(), post.instance(), Verb.PREPARE, post.branches(), traces, post.callTimeout()));
+            result = gateway.post(new Callback(
+                    post.baseUrl(), post.instance(), Verb.PREPARE, post.branches(), traces, post.callTimeout()));
         } catch (RuntimeException | Error e) {
             plan.onCallError();
             throw e;

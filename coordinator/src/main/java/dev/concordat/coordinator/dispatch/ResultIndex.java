@@ -17,8 +17,8 @@ final class ResultIndex {
 
     static Map<BranchKey, BranchResult> of(List<BranchKey> requested, List<BranchResult> results) {
         Map<String, BranchKey> keys = new HashMap<>();
-        requested.forEach(
-                key -> keys.put(lookupKey(key.transaction().value(), key.branch().value()), key));
+        requested.forEach(key ->
+                keys.put(lookupKey(key.transaction().value(), key.branch().value()), key));
         Map<BranchKey, BranchResult> byBranch = new HashMap<>();
         Set<BranchKey> contradicted = new HashSet<>();
         for (BranchResult result : results) {

@@ -181,10 +181,13 @@ final class TargetQueue {
             return;
         }
         hasUnreachable = false;
-        waiting.stream().filter(pendingDelivery -> pendingDelivery.unreachable).toList().forEach(pendingDelivery -> {
-            pendingDelivery.unreachable = false;
-            scheduleAt(pendingDelivery, Math.min(pendingDelivery.dueAt, now));
-        });
+        waiting.stream()
+                .filter(pendingDelivery -> pendingDelivery.unreachable)
+                .toList()
+                .forEach(pendingDelivery -> {
+                    pendingDelivery.unreachable = false;
+                    scheduleAt(pendingDelivery, Math.min(pendingDelivery.dueAt, now));
+                });
     }
 
     void markUnreachable(PendingDelivery pendingDelivery) {

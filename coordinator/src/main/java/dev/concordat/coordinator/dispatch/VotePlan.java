@@ -83,7 +83,8 @@ final class VotePlan {
         this.circuitBreakers = circuitBreakers;
         this.instanceSelector = instanceSelector;
         long nanos = settings.unreachableAfter().toNanos();
-        this.unreachableAfterNanos = callTarget.instance() == null ? nanos : Math.min(nanos, HOLDER_RETRY_TIMEOUT.toNanos());
+        this.unreachableAfterNanos =
+                callTarget.instance() == null ? nanos : Math.min(nanos, HOLDER_RETRY_TIMEOUT.toNanos());
     }
 
     /**
@@ -107,7 +108,8 @@ final class VotePlan {
             requestedAt = nanos;
             String baseUrl = instanceSelector.next(state, now);
             if (baseUrl == null) {
-                recordSkipped(callTarget.instance() == null ? "no instance is registered" : "it has no lease", state, nanos);
+                recordSkipped(
+                        callTarget.instance() == null ? "no instance is registered" : "it has no lease", state, nanos);
             } else if (!circuitBreakers.tryAcquire(callTarget)) {
                 recordSkipped("its circuit is open", state, nanos);
             } else {
@@ -121,8 +123,9 @@ final class VotePlan {
      * time left.
      */
     private Duration callTimeout(CoordinatorState state, long remainingNanos) {
-        Instance instance =
-                callTarget.instance() == null ? null : state.directory().find(callTarget.participant(), callTarget.instance());
+        Instance instance = callTarget.instance() == null
+                ? null
+                : state.directory().find(callTarget.participant(), callTarget.instance());
         if (instance == null) {
             return Duration.ofNanos(remainingNanos);
         }
@@ -154,7 +157,8 @@ final class VotePlan {
      *
      * @return the votes in the response
      */
-    List<VoteEvent.Voted> onCallCompleted(Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
+    List<VoteEvent.Voted> onCallCompleted(
+            Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
         updateReachability(post.baseUrl(), result, now);
         List<VoteEvent.Voted> voted = List.of();
         if (result instanceof CallResult.Answered answered) {
@@ -199,7 +203,8 @@ final class VotePlan {
             unreachableSince = callTarget.instance() == null ? nanos : requestedAt;
         }
         if (nanos - unreachableSince >= unreachableAfterNanos) {
-            unreachableReason = callTarget.instance() == null ? reason : "instance " + callTarget.instance() + ": " + reason;
+            unreachableReason =
+                    callTarget.instance() == null ? reason : "instance " + callTarget.instance() + ": " + reason;
         }
     }
 

@@ -30,7 +30,10 @@ final class DailyPartitions {
 
     /** Creates the partitions for these rows. */
     void createFor(Collection<HistoryRow> rows) {
-        rows.stream().map(historyRow -> dayOf(historyRow.view().createdAt())).distinct().forEach(this::create);
+        rows.stream()
+                .map(historyRow -> dayOf(historyRow.view().createdAt()))
+                .distinct()
+                .forEach(this::create);
     }
 
     /** Creates the partitions for the next days, so that writes at midnight do not wait for one. */

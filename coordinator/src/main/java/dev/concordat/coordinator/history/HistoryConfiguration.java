@@ -78,7 +78,10 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
             MeterRegistry registry) {
         HistoryStore store = new PostgresHistoryStore(historyWriting, settings, clock, mapper);
         HistoryWriter historyWriter = new HistoryWriter(historyQueue, store, settings.retention(), clock);
-        Gauge.builder("concordat.history.lag", historyWriter, writer -> writer.lag().toMillis() / 1000.0)
+        Gauge.builder(
+                        "concordat.history.lag",
+                        historyWriter,
+                        writer -> writer.lag().toMillis() / 1000.0)
                 .description("Seconds that the oldest completed transaction has been waiting to be written to the"
                         + " history")
                 .register(registry);
@@ -86,7 +89,8 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    HistoryWriterLoop historyLoop(HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
+    HistoryWriterLoop historyLoop(
+            HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
         return new HistoryWriterLoop(historyWriter, availability, historyQueue);
     }
 

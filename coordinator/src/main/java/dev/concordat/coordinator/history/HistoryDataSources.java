@@ -31,7 +31,8 @@ final class HistoryDataSources {
         config.addDataSourceProperty("ApplicationName", "concordat " + name);
         config.addDataSourceProperty("connectTimeout", String.valueOf(CONNECT_TIMEOUT.toSeconds()));
         config.addDataSourceProperty("socketTimeout", SOCKET_TIMEOUT_SECONDS);
-        config.addDataSourceProperty("options", "-c statement_timeout=" + STATEMENT_TIMEOUT_SECONDS + "s -c lock_timeout=10s");
+        config.addDataSourceProperty(
+                "options", "-c statement_timeout=" + STATEMENT_TIMEOUT_SECONDS + "s -c lock_timeout=10s");
         return new HikariDataSource(config);
     }
 }

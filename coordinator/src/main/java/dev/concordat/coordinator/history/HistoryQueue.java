@@ -154,7 +154,8 @@ public final class HistoryQueue implements LogObserver {
             batch.add(finished.remove());
         }
         boolean drained = finished.isEmpty() && !overflowed;
-        return new WriteTask.Batch(batch, drained ? latest.now() : batch.getLast().completedAt());
+        return new WriteTask.Batch(
+                batch, drained ? latest.now() : batch.getLast().completedAt());
     }
 
     /**

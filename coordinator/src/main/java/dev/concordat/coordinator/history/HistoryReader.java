@@ -17,7 +17,8 @@ interface HistoryReader {
      *
      * @param owner the owning principal; null if there is none
      */
-    record StoredTransaction(HistoryView transaction, @Nullable String owner) {}
+    record StoredTransaction(
+            HistoryView transaction, @Nullable String owner) {}
 
     /**
      * One page of transactions.

@@ -48,14 +48,23 @@ record OperatorAction(
         OperatorAction withoutId =
                 switch (acted.command()) {
                     case Command.Retry retry ->
-                        new OperatorAction("", at, RETRY, retry.operator(), retry.id().value(), null, null, null, null);
+                        new OperatorAction(
+                                "", at, RETRY, retry.operator(), retry.id().value(), null, null, null, null);
                     case Command.Resolve resolve -> {
                         Resolution resolution = resolve.resolution();
                         String transaction = resolve.id().value();
                         String branch = resolve.branch().value();
                         String outcome = resolution.outcome().wireName();
                         yield new OperatorAction(
-                                "", at, RESOLVE, resolution.operator(), transaction, branch, outcome, null, resolution.reason());
+                                "",
+                                at,
+                                RESOLVE,
+                                resolution.operator(),
+                                transaction,
+                                branch,
+                                outcome,
+                                null,
+                                resolution.reason());
                     }
                     case Command.RecordAction other -> {
                         // An operator's decision on another principal's transaction arrives this way, with the
@@ -83,8 +92,10 @@ record OperatorAction(
     private OperatorAction withDerivedId() {
         String content = String.join("\n", action, "" + operator, "" + transaction, "" + branch, "" + subject);
         byte[] digest = sha256(content.getBytes(StandardCharsets.UTF_8));
-        TransactionId derivedId = TransactionId.of(doneAt.toEpochMilli(), Arrays.copyOf(digest, TransactionId.RANDOM_BYTES));
-        return new OperatorAction(derivedId.value(), doneAt, action, operator, transaction, branch, outcome, subject, reason);
+        TransactionId derivedId =
+                TransactionId.of(doneAt.toEpochMilli(), Arrays.copyOf(digest, TransactionId.RANDOM_BYTES));
+        return new OperatorAction(
+                derivedId.value(), doneAt, action, operator, transaction, branch, outcome, subject, reason);
     }
 
     private static byte[] sha256(byte[] text) {

@@ -89,8 +89,10 @@ final class PostgresHistoryReader implements HistoryReader {
     public ActionPage search(ActionSearch search) {
         return read(() -> {
             List<Criteria> criteria = new ArrayList<>();
-            add(criteria, search.timeRange().from(), from -> Criteria.where("doneAt").greaterThanOrEquals(from));
-            add(criteria, search.timeRange().to(), to -> Criteria.where("doneAt").lessThan(to));
+            add(criteria, search.timeRange().from(), from -> Criteria.where("doneAt")
+                    .greaterThanOrEquals(from));
+            add(criteria, search.timeRange().to(), to -> Criteria.where("doneAt")
+                    .lessThan(to));
             add(criteria, search.operator(), operator -> Criteria.where("operator")
                     .is(operator));
             add(criteria, search.action(), action -> Criteria.where("action").is(action));

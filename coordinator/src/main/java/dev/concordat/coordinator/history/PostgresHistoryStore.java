@@ -108,7 +108,9 @@ final class PostgresHistoryStore implements HistoryStore {
     public void write(List<? extends Decided> transactions, LogTime until) {
         // The statement rejects duplicate ids, so keep the later state of each transaction.
         TreeMap<String, HistoryRow> rows = new TreeMap<>();
-        transactions.stream().map(transaction -> HistoryRow.of(transaction, viewMapper)).forEach(historyRow -> rows.put(historyRow.id(), historyRow));
+        transactions.stream()
+                .map(transaction -> HistoryRow.of(transaction, viewMapper))
+                .forEach(historyRow -> rows.put(historyRow.id(), historyRow));
         // Record the actions first, because written transactions are never revisited.
         record(transactions.stream()
                 .flatMap(transaction -> OperatorActions.of(transaction).stream())

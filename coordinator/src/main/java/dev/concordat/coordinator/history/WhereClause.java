@@ -24,7 +24,12 @@ record WhereClause(String conditions, Map<String, Object> parameters) {
         var from = search.created().from();
         var to = search.created().to();
         TransactionId after = search.after();
-        add("id >= :from", "from", from == null ? null : DailyPartitions.firstIdAt(from).value(), conditions, parameters);
+        add(
+                "id >= :from",
+                "from",
+                from == null ? null : DailyPartitions.firstIdAt(from).value(),
+                conditions,
+                parameters);
         add("id < :to", "to", to == null ? null : DailyPartitions.firstIdAt(to).value(), conditions, parameters);
         add("id < :after", "after", after == null ? null : after.value(), conditions, parameters);
         add(

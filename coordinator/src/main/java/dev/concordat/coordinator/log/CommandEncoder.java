@@ -29,7 +29,8 @@ final class CommandEncoder {
             case Command.Deregister typed -> builder.setDeregister(encode(typed));
             case Command.ReportReach typed -> builder.setReportReach(encode(typed));
             case Command.AdoptPolicy typed -> builder.setAdoptPolicy(encode(typed));
-            case Command.AnnounceNode typed -> builder.getAnnounceNodeBuilder().setNode(ValueCodec.encode(typed.node()));
+            case Command.AnnounceNode typed ->
+                builder.getAnnounceNodeBuilder().setNode(ValueCodec.encode(typed.node()));
             case Command.ForgetNode typed -> builder.getForgetNodeBuilder().setNode(typed.node());
             case Command.RaiseLevel typed ->
                 builder.getRaiseLevelBuilder().setLevel(typed.level()).addAllMembers(typed.members());

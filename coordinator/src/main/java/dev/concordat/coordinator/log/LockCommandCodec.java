@@ -33,7 +33,8 @@ final class LockCommandCodec {
                         .setToken(operation.token())
                         .setTtl(ValueCodec.encode(operation.ttl()));
             case LockOperation.Release operation -> builder.setRelease(encode(operation));
-            case LockOperation.StopWaiting operation -> builder.setStopWaiting(Locking.StopWaiting.getDefaultInstance());
+            case LockOperation.StopWaiting operation ->
+                builder.setStopWaiting(Locking.StopWaiting.getDefaultInstance());
         }
         return builder.build();
     }

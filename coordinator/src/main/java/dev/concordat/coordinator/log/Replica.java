@@ -79,7 +79,12 @@ public final class Replica {
 
     public LogEntry entry(PendingAppend pending, List<Command> commands) {
         return new LogEntry(
-                node, incarnation, pending.sequence(), appliedState.state().nodes().level(), LogTime.ZERO, commands);
+                node,
+                incarnation,
+                pending.sequence(),
+                appliedState.state().nodes().level(),
+                LogTime.ZERO,
+                commands);
     }
 
     public void unregisterAppend(PendingAppend pending) {

@@ -43,7 +43,8 @@ final class CoordinatorMeters implements AppliedListener {
     private final Map<AbortReason, Counter> aborted = new EnumMap<>(AbortReason.class);
 
     /** Caches the result for the gauges of one scrape. The reference is weak so that an old state can be collected. */
-    private volatile CachedSummary cache = new CachedSummary(new WeakReference<>(null), new OutstandingDeliveries(0, null));
+    private volatile CachedSummary cache =
+            new CachedSummary(new WeakReference<>(null), new OutstandingDeliveries(0, null));
 
     private record CachedSummary(WeakReference<CoordinatorState> state, OutstandingDeliveries outstanding) {}
 
@@ -69,7 +70,9 @@ final class CoordinatorMeters implements AppliedListener {
                 () -> log.applied().table().unfinished().size());
         gauge(CoordinatorMetric.OUTSTANDING, () -> log.applied().countOutstanding());
         gauge(CoordinatorMetric.HAZARDS, () -> outstanding().hazards());
-        gauge(CoordinatorMetric.OLDEST_DECISION, () -> secondsSince(outstanding().oldestDecision()));
+        gauge(
+                CoordinatorMetric.OLDEST_DECISION,
+                () -> secondsSince(outstanding().oldestDecision()));
         gauge(
                 CoordinatorMetric.UNREACHABLE,
                 () -> log.applied().directory().outages().size());

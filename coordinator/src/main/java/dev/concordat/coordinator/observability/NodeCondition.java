@@ -75,7 +75,8 @@ record NodeCondition(Kind kind, String detail) {
             return new NodeCondition(Kind.STARTING, "this node is the leader and is still applying earlier entries");
         }
         if (vitals.applyLag() > MAX_APPLY_LAG) {
-            return new NodeCondition(Kind.CATCHING_UP, vitals.applyLag() + " committed entries are not applied here yet");
+            return new NodeCondition(
+                    Kind.CATCHING_UP, vitals.applyLag() + " committed entries are not applied here yet");
         }
         if (status.role() == LogStatus.RaftRole.LEADER && vitals.isCommitStalled()) {
             return new NodeCondition(

@@ -33,7 +33,11 @@ final class BranchController {
     private final BranchRequestConverter branchConverter;
     private final ViewMapper viewMapper;
 
-    BranchController(Coordinator coordinator, Identifiers identifiers, BranchRequestConverter branchConverter, ViewMapper viewMapper) {
+    BranchController(
+            Coordinator coordinator,
+            Identifiers identifiers,
+            BranchRequestConverter branchConverter,
+            ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.identifiers = identifiers;
         this.branchConverter = branchConverter;

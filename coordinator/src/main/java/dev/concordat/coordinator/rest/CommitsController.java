@@ -65,7 +65,8 @@ final class CommitsController {
             results.add(result == null ? defer(call) : () -> result);
             allComplete &= result != null;
         }
-        return new CommitsResponse(allComplete ? awaitAll(results) : admissionLimiter.runWithoutPermits(() -> awaitAll(results)));
+        return new CommitsResponse(
+                allComplete ? awaitAll(results) : admissionLimiter.runWithoutPermits(() -> awaitAll(results)));
     }
 
     private static List<GroupedAnswer> awaitAll(List<Supplier<GroupedAnswer>> results) {
@@ -79,7 +80,8 @@ final class CommitsController {
     private Supplier<GroupedAnswer> defer(PendingCall<GroupedAnswer> pending) {
         return pending.isInFlight()
                 ? pending::await
-                : CompletableFuture.supplyAsync(() -> admissionLimiter.runWithExtraPermit(pending::await), EXECUTOR)::join;
+                : CompletableFuture.supplyAsync(() -> admissionLimiter.runWithExtraPermit(pending::await), EXECUTOR)
+                        ::join;
     }
 
     private PendingCall<GroupedAnswer> begin(GroupedCommit commit, HttpServletRequest http, boolean first) {

@@ -45,7 +45,8 @@ class HotCalls {
 
     @Bean
     HotCall<TimedLockRequest> lockOften(LockController locks) {
-        return new HotCall<>(HttpMethod.PUT, "/v1/locks/{name}", null, LOCK_ROLES, TimedLockRequest.class, locks::acquire);
+        return new HotCall<>(
+                HttpMethod.PUT, "/v1/locks/{name}", null, LOCK_ROLES, TimedLockRequest.class, locks::acquire);
     }
 
     @Bean

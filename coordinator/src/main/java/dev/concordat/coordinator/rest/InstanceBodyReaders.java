@@ -40,7 +40,8 @@ final class InstanceBodyReaders implements BodyReaders {
                 channel == null ? fields.rawText("url") : fields.optionalValue("url", InstanceBodyReaders::httpUrl),
                 fields.optionalDuration("ttl", MAX_LEASE),
                 channel,
-                requireAtMost(MAX_DATABASES, "databases", fields.optionalList("databases", InstanceBodyReaders::database)));
+                requireAtMost(
+                        MAX_DATABASES, "databases", fields.optionalList("databases", InstanceBodyReaders::database)));
     }
 
     /** The coordinator never calls this URL, so allowed-urls does not apply; other instances forward calls to it. */

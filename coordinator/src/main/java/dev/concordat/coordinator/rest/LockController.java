@@ -84,8 +84,9 @@ final class LockController {
                 new LockOperation.AcquireForTransaction(begin, names, orZero(request.maxWait())),
                 () -> ClientConnection.isClosed(http));
         LockViews views = views(http);
-        List<LockView> granted =
-                LockProblems.locksOrThrow(reply, views).stream().map(views::granted).toList();
+        List<LockView> granted = LockProblems.locksOrThrow(reply, views).stream()
+                .map(views::granted)
+                .toList();
         GlobalTransaction stored = views.state().table().find(transaction);
         LogTime deadline = stored == null ? null : stored.header().deadline();
         return new TransactionLocksView(

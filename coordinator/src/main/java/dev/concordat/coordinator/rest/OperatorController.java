@@ -68,11 +68,13 @@ final class OperatorController {
         String operator = Callers.requireOperator(request).name();
         TransactionId transaction = identifiers.transaction(id);
         BranchId branchId = identifiers.branch(branch);
-        Resolution.VerifiedOutcome outcome = Resolution.VerifiedOutcome.COMMITTED.wireName().equals(body.outcome())
-                ? Resolution.VerifiedOutcome.COMMITTED
-                : Resolution.VerifiedOutcome.ABORTED;
+        Resolution.VerifiedOutcome outcome =
+                Resolution.VerifiedOutcome.COMMITTED.wireName().equals(body.outcome())
+                        ? Resolution.VerifiedOutcome.COMMITTED
+                        : Resolution.VerifiedOutcome.ABORTED;
         Resolution requested = new Resolution(outcome, body.reason(), operator);
-        GlobalTransaction resolved = Rejections.transactionOrThrow(coordinator.resolve(transaction, branchId, requested));
+        GlobalTransaction resolved =
+                Rejections.transactionOrThrow(coordinator.resolve(transaction, branchId, requested));
         Branch resolvedBranch = resolved.branches().find(branchId);
         // A later request with a different resolution gets the same response, but must not be logged as the resolver.
         if (resolvedBranch != null && requested.equals(resolvedBranch.resolution())) {

@@ -139,8 +139,8 @@ final class TransactionController {
         // wait in the body.
         boolean awaitsDelivery = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
-        CommitOrder order =
-                new CommitOrder(transaction, branchConverter.convert(request.branches()), effectiveTimeout(request.timeout()), await);
+        CommitOrder order = new CommitOrder(
+                transaction, branchConverter.convert(request.branches()), effectiveTimeout(request.timeout()), await);
         PendingCall<Reply> pending = awaitsDelivery
                 ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, requester))
                 : coordinator.beginCommit(order, requester);

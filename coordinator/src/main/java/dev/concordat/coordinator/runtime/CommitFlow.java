@@ -22,7 +22,10 @@ final class CommitFlow {
         CommitPlan plan = new CommitPlan(order, System.nanoTime());
         CommitPlan.Step firstStep = plan.start();
         return new PendingDecision(
-                order, plan, firstStep, firstStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
+                order,
+                plan,
+                firstStep,
+                firstStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
     }
 
     private final class PendingDecision implements PendingCall<Reply> {
@@ -33,7 +36,11 @@ final class CommitFlow {
         /** The pending entry of the next step, until its reply is consumed. */
         private @Nullable PendingCall<Reply> pendingEntry;
 
-        private PendingDecision(CommitOrder order, CommitPlan plan, CommitPlan.Step nextStep, @Nullable PendingCall<Reply> pendingEntry) {
+        private PendingDecision(
+                CommitOrder order,
+                CommitPlan plan,
+                CommitPlan.Step nextStep,
+                @Nullable PendingCall<Reply> pendingEntry) {
             this.order = order;
             this.plan = plan;
             this.nextStep = nextStep;

@@ -147,7 +147,8 @@ final class CommitPlan {
             stage = Stage.PROPOSING_LAST;
             return propose(order.toCommand(order.branches()));
         }
-        if (reply instanceof Reply.Rejected rejected && rejected.rejection() instanceof Rejection.VotesMissing votesMissing) {
+        if (reply instanceof Reply.Rejected rejected
+                && rejected.rejection() instanceof Rejection.VotesMissing votesMissing) {
             unvoted = votesMissing.branches();
             return new Step.RequestVotes(unvoted);
         }
@@ -215,7 +216,8 @@ final class CommitPlan {
         return reply instanceof Reply.Rejected rejected && rejected.rejection() instanceof Rejection.BranchConflict;
     }
 
-    private static List<BranchSpec> withVotes(List<BranchSpec> specs, List<Branch> requested, Map<BranchId, Vote> votes) {
+    private static List<BranchSpec> withVotes(
+            List<BranchSpec> specs, List<Branch> requested, Map<BranchId, Vote> votes) {
         List<BranchSpec> voted = new ArrayList<>();
         for (BranchSpec spec : specs) {
             Vote vote = votes.get(spec.branch());

@@ -59,8 +59,9 @@ public final class Coordinator {
         this.log = log;
         this.commitFlow = new CommitFlow(
                 log,
-                (id, branches, timeout, trace) ->
-                        transactionAdmission.limiter().runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace)),
+                (id, branches, timeout, trace) -> transactionAdmission
+                        .limiter()
+                        .runWithoutPermits(() -> voting.requestVotes(id, branches, timeout, trace)),
                 clock);
         this.inquiryFlow = new InquiryFlow(log, proposer, clock);
         this.completions = completions;
@@ -80,7 +81,8 @@ public final class Coordinator {
         TransactionId id = ids.next();
         transactionAdmission.admit(id, log.applied());
         if (log.applied().isLost(id)) {
-            throw new RecentlyRestoredException(log.applied().table().lostUntil().instant());
+            throw new RecentlyRestoredException(
+                    log.applied().table().lostUntil().instant());
         }
         return log.apply(new Command.Begin(id, name, timeout, ownerStamping.awaitWritableName(requester.principal())));
     }
@@ -117,10 +119,13 @@ public final class Coordinator {
         // A node that has just started must query the cluster before it may write the caller's name.
         boolean ownerWritable = ownerStamping.isWritableWithoutBlocking(requester.principal());
         return new CommitCall(
-                order, requester, ownerWritable ? commitFlow.begin(stampedOrder(order, requester.principal(), null, requester)) : null);
+                order,
+                requester,
+                ownerWritable ? commitFlow.begin(stampedOrder(order, requester.principal(), null, requester)) : null);
     }
 
-    private CommitOrder stampedOrder(CommitOrder order, @Nullable String owner, @Nullable String operator, Requester requester) {
+    private CommitOrder stampedOrder(
+            CommitOrder order, @Nullable String owner, @Nullable String operator, Requester requester) {
         return order.withCaller(owner, operator, traceIfSupported(requester.trace()));
     }
 
@@ -139,18 +144,22 @@ public final class Coordinator {
         @Override
         public @Nullable Reply awaitFirstEntry() {
             Reply reply = callAsOwner == null ? null : callAsOwner.awaitFirstEntry();
-            boolean isComplete =
-                    reply != null && order.awaitCompletion().isZero() && !OwnerStamping.needsOperatorRetry(reply, requester);
+            boolean isComplete = reply != null
+                    && order.awaitCompletion().isZero()
+                    && !OwnerStamping.needsOperatorRetry(reply, requester);
             return isComplete ? reply : null;
         }
 
         @Override
         public Reply await() {
-            OwnerStamping.StampedCall blockingCommit = (owner, operator) ->
-                    commitFlow.begin(stampedOrder(order, owner, operator, requester)).await();
+            OwnerStamping.StampedCall blockingCommit = (owner, operator) -> commitFlow
+                    .begin(stampedOrder(order, owner, operator, requester))
+                    .await();
             return awaitCompletion(
                     order,
-                    callAsOwner == null ? ownerStamping.execute(requester, blockingCommit) : ownerStamping.retryAsOperatorIfNeeded(callAsOwner.await(), requester, blockingCommit));
+                    callAsOwner == null
+                            ? ownerStamping.execute(requester, blockingCommit)
+                            : ownerStamping.retryAsOperatorIfNeeded(callAsOwner.await(), requester, blockingCommit));
         }
     }
 
@@ -161,7 +170,9 @@ public final class Coordinator {
                 && accepted.transaction() instanceof Decided decided
                 && decided.decision() == Decision.COMMIT) {
             return new Reply.Accepted(
-                    transactionAdmission.limiter().runWithoutPermits(() -> completions.await(decided, order.awaitCompletion())),
+                    transactionAdmission
+                            .limiter()
+                            .runWithoutPermits(() -> completions.await(decided, order.awaitCompletion())),
                     accepted.changed());
         }
         return reply;
@@ -177,7 +188,8 @@ public final class Coordinator {
     public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester requester) {
         requireLevelFor(branches);
         transactionAdmission.admitAbort(id, log.applied());
-        @Nullable String owner = requester.operator() == null ? ownerStamping.awaitWritableName(requester.principal()) : null;
+        @Nullable
+        String owner = requester.operator() == null ? ownerStamping.awaitWritableName(requester.principal()) : null;
         @Nullable String operator = ownerStamping.nameIfWritable(requester.operator());
         // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
         // cluster.

@@ -105,7 +105,8 @@ public final class DeliveryWatch implements AppliedListener {
         private final long deadline;
         private @Nullable Reply decided;
 
-        private WatchedCall(TransactionId id, PendingCall<Reply> commit, CompletableFuture<Decided> completion, long deadline) {
+        private WatchedCall(
+                TransactionId id, PendingCall<Reply> commit, CompletableFuture<Decided> completion, long deadline) {
             this.id = id;
             this.commit = commit;
             this.completion = completion;
@@ -151,7 +152,9 @@ public final class DeliveryWatch implements AppliedListener {
 
         private Reply finalReply(Reply reply) {
             if (reply instanceof Reply.Accepted accepted && accepted.transaction() instanceof Committing committing) {
-                Decided latest = completion.isDone() ? completion.join() : limiter.runWithoutPermits(() -> awaitExecution(committing));
+                Decided latest = completion.isDone()
+                        ? completion.join()
+                        : limiter.runWithoutPermits(() -> awaitExecution(committing));
                 return new Reply.Accepted(latest, accepted.changed());
             }
             return reply;

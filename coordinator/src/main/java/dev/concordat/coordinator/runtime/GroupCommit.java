@@ -94,7 +94,12 @@ public final class GroupCommit implements Proposer {
      * @param lingerExecutor like {@code flushExecutor}, but delayed by {@link #LINGER}
      * @param appendTimeout the timeout after which the outcome of an entry counts as unknown
      */
-    GroupCommit(ReplicatedLog log, Executor flushExecutor, BooleanSupplier isOnlyCaller, Executor lingerExecutor, Duration appendTimeout) {
+    GroupCommit(
+            ReplicatedLog log,
+            Executor flushExecutor,
+            BooleanSupplier isOnlyCaller,
+            Executor lingerExecutor,
+            Duration appendTimeout) {
         this.log = log;
         this.flushExecutor = flushExecutor;
         this.isOnlyCaller = isOnlyCaller;
@@ -252,7 +257,8 @@ public final class GroupCommit implements Proposer {
         }
     }
 
-    private static void complete(List<QueuedCommand> batch, @Nullable List<Reply> replies, @Nullable Throwable failure) {
+    private static void complete(
+            List<QueuedCommand> batch, @Nullable List<Reply> replies, @Nullable Throwable failure) {
         if (failure != null || replies == null) {
             RuntimeException reason = translate(failure);
             batch.forEach(queued -> queued.reply().completeExceptionally(reason));

@@ -39,8 +39,8 @@ public final class LevelTooLowException extends RuntimeException {
         String remedy = outdated.isEmpty()
                 ? "The level rises automatically shortly after the last node has started: retry the request."
                 : "Upgrade " + describe(outdated) + ", and retry the request.";
-        return new LevelTooLowException(feature + " needs feature level " + requiredLevel + ", and the cluster is at level "
-                + nodes.level() + ". " + remedy);
+        return new LevelTooLowException(feature + " needs feature level " + requiredLevel
+                + ", and the cluster is at level " + nodes.level() + ". " + remedy);
     }
 
     private static String describe(List<ClusterNode> outdated) {

@@ -21,7 +21,8 @@ final class LevelWait {
     static boolean await(int level, Supplier<ClusterNodes> currentNodes) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (ClusterNodes nodes = currentNodes.get(); nodes.level() < level; nodes = currentNodes.get()) {
-            if (System.nanoTime() - deadline > 0 || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
+            if (System.nanoTime() - deadline > 0
+                    || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
                 return false;
             }
             try {

@@ -84,7 +84,8 @@ public final class LockService {
         }
     }
 
-    private Reply awaitGrant(long requestId, LockOperation.Acquire acquire, long deadline, BooleanSupplier isAbandoned) {
+    private Reply awaitGrant(
+            long requestId, LockOperation.Acquire acquire, long deadline, BooleanSupplier isAbandoned) {
         boolean stopped = !await(requestId, deadline, isAbandoned);
         if (stopped) {
             // Log time may end the wait before this turn comes.
@@ -108,10 +109,13 @@ public final class LockService {
     /** Returns whether the request has left the queue. */
     private boolean await(long requestId, long deadline, BooleanSupplier isAbandoned) {
         try {
-            for (long remaining = deadline - System.nanoTime(); remaining > 0; remaining = deadline - System.nanoTime()) {
+            for (long remaining = deadline - System.nanoTime();
+                    remaining > 0;
+                    remaining = deadline - System.nanoTime()) {
                 if (watch.await(
                         requestId,
-                        Duration.ofNanos(Math.min(remaining, watch.checkInterval().toNanos())))) {
+                        Duration.ofNanos(
+                                Math.min(remaining, watch.checkInterval().toNanos())))) {
                     return true;
                 }
                 if (watch.isStopping() || isAbandoned.getAsBoolean()) {

@@ -34,7 +34,8 @@ public final class LockWatch implements AppliedListener {
         CountDownLatch dequeued = new CountDownLatch(1);
         latches.put(requestId, dequeued);
         try {
-            return !states.applied().locks().isWaiting(requestId) || dequeued.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return !states.applied().locks().isWaiting(requestId)
+                    || dequeued.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } finally {
             latches.remove(requestId);
         }

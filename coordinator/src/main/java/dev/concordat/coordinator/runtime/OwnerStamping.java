@@ -82,7 +82,8 @@ final class OwnerStamping {
 
     /** Executes the request as the caller, and again as an operator if another principal owns the transaction. */
     Reply execute(Requester requester, StampedCall stampedCall) {
-        return retryAsOperatorIfNeeded(stampedCall.executeAs(awaitWritableName(requester.principal()), null), requester, stampedCall);
+        return retryAsOperatorIfNeeded(
+                stampedCall.executeAs(awaitWritableName(requester.principal()), null), requester, stampedCall);
     }
 
     /**
@@ -91,7 +92,9 @@ final class OwnerStamping {
      * @param reply the reply to the same call made as the {@linkplain #awaitWritableName writable} principal
      */
     Reply retryAsOperatorIfNeeded(Reply reply, Requester requester, StampedCall stampedCall) {
-        return needsOperatorRetry(reply, requester) ? stampedCall.executeAs(null, nameIfWritable(requester.operator())) : reply;
+        return needsOperatorRetry(reply, requester)
+                ? stampedCall.executeAs(null, nameIfWritable(requester.operator()))
+                : reply;
     }
 
     /** Whether the caller was rejected as not being the owner, and may retry as an operator. */

@@ -33,7 +33,9 @@ final class RetryPlan {
      */
     Duration afterFailure(RuntimeException failure, long nanos) {
         outcomeUnknown |= failure instanceof IndeterminateException;
-        if (nanos - deadline >= 0 || failure instanceof OverloadedException || failure instanceof InsufficientSpaceException) {
+        if (nanos - deadline >= 0
+                || failure instanceof OverloadedException
+                || failure instanceof InsufficientSpaceException) {
             throw outcomeUnknown ? asIndeterminate(failure) : failure;
         }
         Duration current = backoff;

@@ -65,7 +65,8 @@ public final class TransactionAdmission {
         NodeVitals.@Nullable Heap heap = heapIfReserveIsHalfUsed();
         if (heap != null
                 && localState.directory().find(registration.participant(), registration.instance()) == null
-                && localState.directory().of(registration.participant()).stream().anyMatch(other -> other.isUp(localState.now()))) {
+                && localState.directory().of(registration.participant()).stream()
+                        .anyMatch(other -> other.isUp(localState.now()))) {
             throw new InsufficientSpaceException(heap.explanation());
         }
     }

@@ -68,7 +68,8 @@ public record TransactionQuery(
         TreePMap<TransactionId, GlobalTransaction> remaining = after == null ? all : all.headMap(after, false);
         return remaining.descendingMap().values().stream()
                 .filter(transaction -> transaction.id().createdAtMillis() <= createdUntil.millis())
-                .filter(transaction -> matches(transaction.status(), transaction.header().name(), transaction.branches()))
+                .filter(transaction ->
+                        matches(transaction.status(), transaction.header().name(), transaction.branches()))
                 .limit(limit + 1L)
                 .toList();
     }

@@ -170,8 +170,9 @@ public final class AllowedUrls {
         if (suffix != null && literal(suffix) != null) {
             throw new IllegalArgumentException("its suffix is an address");
         }
-        Predicate<String> hosts =
-                suffix == null ? inRange(AddressRange.parse(matcher.group("range"))) : host -> host.endsWith("." + suffix);
+        Predicate<String> hosts = suffix == null
+                ? inRange(AddressRange.parse(matcher.group("range")))
+                : host -> host.endsWith("." + suffix);
         String rest = "://" + Objects.requireNonNullElse(suffix, "range")
                 + Objects.requireNonNullElse(matcher.group("rest"), "");
         return (matcher.group("scheme") == null ? Stream.of("http", "https") : Stream.of(matcher.group("scheme")))

@@ -98,7 +98,8 @@ public final class JwtAuthenticator implements TokenAuthenticator {
 
     @Override
     public @Nullable Caller authenticate(String token) {
-        if (token.length() > MAX_TOKEN_LENGTH || token.chars().filter(c -> c == '.').count() != 2) {
+        if (token.length() > MAX_TOKEN_LENGTH
+                || token.chars().filter(c -> c == '.').count() != 2) {
             return null;
         }
         try {

@@ -88,7 +88,9 @@ final class TokenList implements TokenAuthenticator {
                 location + " has a token of less than " + MIN_TOKEN_LENGTH + " characters");
         check(TOKEN.matcher(words[2]).matches(), location + " has a token with characters beyond ASCII");
         byte[] digest = digest(words[2].getBytes(StandardCharsets.UTF_8));
-        check(entries.stream().noneMatch(entry -> entry.matches(digest)), location + " has a token that is already listed");
+        check(
+                entries.stream().noneMatch(entry -> entry.matches(digest)),
+                location + " has a token that is already listed");
         entries.add(new Entry(digest, Caller.named(words[0], roles)));
     }
 

@@ -23,7 +23,8 @@ final class LogRateLimiter {
 
     synchronized boolean tryAcquire(String message) {
         long now = nanoTime.getAsLong();
-        if (lastMessage != null && now - lastLoggedAt < (message.equals(lastMessage) ? REPEAT_INTERVAL : MIN_INTERVAL)) {
+        if (lastMessage != null
+                && now - lastLoggedAt < (message.equals(lastMessage) ? REPEAT_INTERVAL : MIN_INTERVAL)) {
             return false;
         }
         lastMessage = message;

@@ -62,7 +62,9 @@ record NodeCertificate(List<X509Certificate> chain, PrivateKey key) {
         if (now.isAfter(notAfter()) || now.isBefore(notBefore)) {
             throw new InvalidBundleException(
                     "the certificate " + subject()
-                            + (now.isAfter(notAfter()) ? " expired at " + notAfter() : " is valid only from " + notBefore),
+                            + (now.isAfter(notAfter())
+                                    ? " expired at " + notAfter()
+                                    : " is valid only from " + notBefore),
                     "Replace it with a valid one, or correct the clock of this machine");
         }
         if (!matchesKey()) {

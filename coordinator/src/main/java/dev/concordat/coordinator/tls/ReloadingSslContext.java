@@ -75,7 +75,8 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
      *
      * @param clientAuth whether clients are authenticated by certificate
      */
-    public static ReloadingSslContext ofServer(SslBundles bundles, String name, boolean clientAuth) throws InvalidBundleException {
+    public static ReloadingSslContext ofServer(SslBundles bundles, String name, boolean clientAuth)
+            throws InvalidBundleException {
         return new ReloadingSslContext(bundles, name, bundle -> {
             requireCertificate(bundle, name);
             if (clientAuth) {
@@ -98,7 +99,8 @@ public final class ReloadingSslContext implements Supplier<SSLContext> {
     }
 
     /** Requires a trust store, because without one the JVM trusts every public CA. */
-    private static void requireTrustStore(SslBundle bundle, String name, String consequence) throws InvalidBundleException {
+    private static void requireTrustStore(SslBundle bundle, String name, String consequence)
+            throws InvalidBundleException {
         if (bundle.getStores().getTrustStore() == null) {
             throw new InvalidBundleException(
                     "the bundle '" + name + "' has no trust store, so anyone with a certificate from a public CA "

@@ -34,7 +34,9 @@ final class DecisionRules {
             case null -> commitUnknown(state, command);
             case Active active ->
                 commitActive(
-                        state, withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()), command.branches());
+                        state,
+                        withOwnerIfAbsent(state, active, command.owner()).withTrace(command.trace()),
+                        command.branches());
             case Committing committing -> repeatCommit(state, committing, command.branches());
             case Committed committed -> repeatCommit(state, committed, command.branches());
             case Aborting aborting -> state.unchanged(aborting);

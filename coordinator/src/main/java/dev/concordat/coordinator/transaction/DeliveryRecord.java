@@ -31,7 +31,10 @@ public record DeliveryRecord(
 
     DeliveryRecord hazard(@Nullable String detail) {
         return new DeliveryRecord(
-                incrementedAttempts(), truncate(detail == null ? "the participant reports a hazard" : detail), null, null);
+                incrementedAttempts(),
+                truncate(detail == null ? "the participant reports a hazard" : detail),
+                null,
+                null);
     }
 
     DeliveryRecord dueNow() {

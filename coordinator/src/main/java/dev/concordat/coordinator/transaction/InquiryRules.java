@@ -46,7 +46,8 @@ final class InquiryRules {
                 switch (decided.decision()) {
                     // A branch outside the commit decision can no longer join it. The same holds for another
                     // participant's branch that has the same id as a committed one.
-                    case COMMIT -> belongsTo(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
+                    case COMMIT ->
+                        belongsTo(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
                     case ABORT -> Outcome.ABORT;
                 };
         };

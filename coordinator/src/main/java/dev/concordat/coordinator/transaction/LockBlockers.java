@@ -59,8 +59,8 @@ final class LockBlockers {
             }
         }
         // In order of arrival, so that the blockers of each predecessor are complete.
-        predecessors.forEach(
-                (later, ahead) -> ahead.forEach(earlier -> visitedBlockers(later).or(visitedBlockers(earlier))));
+        predecessors.forEach((later, ahead) ->
+                ahead.forEach(earlier -> visitedBlockers(later).or(visitedBlockers(earlier))));
         return visitedBlockers(waiter);
     }
 

@@ -64,7 +64,8 @@ final class LockGrants {
     }
 
     /** Releases the locks and removes the waiters, and then grants every request that this unblocks. */
-    static CoordinatorState releaseAndGrant(CoordinatorState state, Collection<LockName> released, Collection<LockWaiter> removedWaiters) {
+    static CoordinatorState releaseAndGrant(
+            CoordinatorState state, Collection<LockName> released, Collection<LockWaiter> removedWaiters) {
         if (released.isEmpty() && removedWaiters.isEmpty()) {
             return state;
         }

@@ -9,7 +9,8 @@ public sealed interface LockHolder extends Comparable<LockHolder> {
     @Override
     default int compareTo(LockHolder other) {
         return switch (this) {
-            case Transaction self -> other instanceof Transaction that ? self.id().compareTo(that.id()) : -1;
+            case Transaction self ->
+                other instanceof Transaction that ? self.id().compareTo(that.id()) : -1;
             case Timed self -> other instanceof Timed that ? Timed.ORDER.compare(self, that) : 1;
         };
     }

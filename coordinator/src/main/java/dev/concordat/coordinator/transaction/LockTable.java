@@ -143,7 +143,8 @@ public record LockTable(
     }
 
     private LockTable updated(HeldLocks locks, LockQueue waiters, LockHolder affected) {
-        boolean holdsAndWaits = waiters.byHolder().contains(affected) && locks.byHolder().contains(affected);
+        boolean holdsAndWaits =
+                waiters.byHolder().contains(affected) && locks.byHolder().contains(affected);
         return new LockTable(
                 locks,
                 waiters,

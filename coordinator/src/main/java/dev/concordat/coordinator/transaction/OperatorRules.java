@@ -36,7 +36,8 @@ final class OperatorRules {
     }
 
     /** Records an operator action if the decision needed operator rights because another principal is the owner. */
-    static Transition withOperatorAudit(@Nullable String operator, String actionName, @Nullable String reason, Transition transition) {
+    static Transition withOperatorAudit(
+            @Nullable String operator, String actionName, @Nullable String reason, Transition transition) {
         if (operator == null
                 || !(transition.reply() instanceof Reply.Accepted accepted)
                 || !accepted.changed()

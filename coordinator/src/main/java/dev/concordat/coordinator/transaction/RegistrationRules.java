@@ -51,8 +51,9 @@ final class RegistrationRules {
         Set<String> databaseIds = new LinkedHashSet<>();
         renewed.databases().forEach(database -> databaseIds.add(database.id()));
         return directory.of(renewed.participant()).stream()
-                .filter(other ->
-                        other.isUp(now) && !databaseIds.isEmpty() && !other.databases().isEmpty())
+                .filter(other -> other.isUp(now)
+                        && !databaseIds.isEmpty()
+                        && !other.databases().isEmpty())
                 .filter(other -> other.databases().stream().noneMatch(database -> databaseIds.contains(database.id())))
                 // One process can register under two names.
                 .filter(other -> !other.instance().equals(renewed.instance())
@@ -64,7 +65,9 @@ final class RegistrationRules {
     /** A new registration ends the participant's outage, until a call to it fails again. */
     private static List<Effect> instanceUpEffects(ParticipantName participant, @Nullable Outage endedOutage) {
         Effect up = new Effect.InstanceUp(participant);
-        return endedOutage == null ? List.of(up) : List.of(up, new Effect.ParticipantReachable(participant, endedOutage));
+        return endedOutage == null
+                ? List.of(up)
+                : List.of(up, new Effect.ParticipantReachable(participant, endedOutage));
     }
 
     static Transition deregister(CoordinatorState state, Command.Deregister command) {

@@ -65,7 +65,8 @@ public final class SummaryBlock {
     }
 
     /** Creates a block from a range of summaries, with only the outlines that they use, in order of first use. */
-    private static SummaryBlock slice(long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, int from, int to) {
+    private static SummaryBlock slice(
+            long[] ids, long[] times, int[] outlineIndexes, List<Outline> outlines, int from, int to) {
         short[] remapping = new short[outlines.size()];
         Arrays.fill(remapping, (short) -1);
         List<Outline> usedOutlines = new ArrayList<>();
@@ -104,7 +105,8 @@ public final class SummaryBlock {
         for (int i = 0; i < total; i++) {
             int addedIndex = i - ownIndex;
             if (addedIndex == added.size()
-                    || (ownIndex < size() && id(ownIndex).compareTo(added.get(addedIndex).packed()) < 0)) {
+                    || (ownIndex < size()
+                            && id(ownIndex).compareTo(added.get(addedIndex).packed()) < 0)) {
                 System.arraycopy(ids, 2 * ownIndex, allIds, 2 * i, 2);
                 System.arraycopy(times, 2 * ownIndex, allTimes, 2 * i, 2);
                 allOutlineIndexes[i] = outlineIndexes[ownIndex++];
@@ -119,7 +121,13 @@ public final class SummaryBlock {
         }
         int blockCount = (total + MAX_SIZE - 1) / MAX_SIZE;
         return IntStream.range(0, blockCount)
-                .mapToObj(i -> slice(allIds, allTimes, allOutlineIndexes, existing, total * i / blockCount, total * (i + 1) / blockCount))
+                .mapToObj(i -> slice(
+                        allIds,
+                        allTimes,
+                        allOutlineIndexes,
+                        existing,
+                        total * i / blockCount,
+                        total * (i + 1) / blockCount))
                 .toList();
     }
 

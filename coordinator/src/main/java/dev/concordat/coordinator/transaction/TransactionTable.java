@@ -159,10 +159,12 @@ public record TransactionTable(
 
     /** Removes an unacknowledged abort from those that may be forgotten. Its retention starts when it has finished. */
     TransactionTable keptUntilFinished(TransactionId id) {
-        return reindexed(byId, new IndexKeys(null, null, null, indexKeysOf(byId.get(id)).presumedAborts()), IndexKeys.NONE);
+        return reindexed(
+                byId, new IndexKeys(null, null, null, indexKeysOf(byId.get(id)).presumedAborts()), IndexKeys.NONE);
     }
 
-    private TransactionTable reindexed(TreePMap<TransactionId, GlobalTransaction> changed, IndexKeys from, IndexKeys to) {
+    private TransactionTable reindexed(
+            TreePMap<TransactionId, GlobalTransaction> changed, IndexKeys from, IndexKeys to) {
         return new TransactionTable(
                 changed,
                 reindexed(unfinished, from.unfinished(), to.unfinished()),
@@ -267,7 +269,9 @@ public record TransactionTable(
         if (dueEntry == null || !mayBeLost(transaction.id())) {
             return dueEntry;
         }
-        return transaction instanceof Finished ? new DueEntry(LogTime.max(dueEntry.at(), lostUntil), dueEntry.id()) : null;
+        return transaction instanceof Finished
+                ? new DueEntry(LogTime.max(dueEntry.at(), lostUntil), dueEntry.id())
+                : null;
     }
 
     /**

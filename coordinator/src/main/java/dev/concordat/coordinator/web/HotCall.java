@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.web;
 
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.coordinator.web.request.BufferedRequest;
+import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.coordinator.web.request.StrictJson;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.charset.StandardCharsets;

@@ -41,10 +41,12 @@ class ClusterChecksTest {
         void missingLeaderIsAViolation() {
             ClusterReading leaderless = new ClusterReading(null, 3, List.of(ready("n1")), null, 0, Map.of());
 
-            assertThat(ClusterChecks.checkNodes(leaderless, NOW)).singleElement().satisfies(clusterFinding -> {
-                assertThat(clusterFinding.severity()).isEqualTo(Severity.VIOLATION);
-                assertThat(clusterFinding.text()).contains("There is no leader");
-            });
+            assertThat(ClusterChecks.checkNodes(leaderless, NOW))
+                    .singleElement()
+                    .satisfies(clusterFinding -> {
+                        assertThat(clusterFinding.severity()).isEqualTo(Severity.VIOLATION);
+                        assertThat(clusterFinding.text()).contains("There is no leader");
+                    });
         }
 
         @Test
@@ -78,7 +80,8 @@ class ClusterChecksTest {
 
             assertThat(ClusterChecks.checkNodes(cluster(null, ready("n1"), cutOff), NOW))
                     .singleElement()
-                    .satisfies(clusterFinding -> assertThat(clusterFinding.text()).contains("no contact with it for 11 s"));
+                    .satisfies(clusterFinding ->
+                            assertThat(clusterFinding.text()).contains("no contact with it for 11 s"));
         }
     }
 
@@ -87,7 +90,8 @@ class ClusterChecksTest {
 
         private List<String> texts(@Nullable Instant lostUntil, NodeReading... nodes) {
             return ClusterChecks.checkEnvironment(cluster(lostUntil, nodes), NOW).stream()
-                    .map(clusterFinding -> clusterFinding.severity() + " " + clusterFinding.subject() + ": " + clusterFinding.text())
+                    .map(clusterFinding ->
+                            clusterFinding.severity() + " " + clusterFinding.subject() + ": " + clusterFinding.text())
                     .toList();
         }
 
@@ -148,8 +152,10 @@ class ClusterChecksTest {
                     2,
                     Map.of("n1", new ClusterReading.Build("2.0", 3), "n2", new ClusterReading.Build("1.0", 2)));
 
-            assertThat(ClusterChecks.checkEnvironment(mixed, NOW)).singleElement().satisfies(clusterFinding -> assertThat(clusterFinding.text())
-                    .contains("blocked by n2 (1.0)"));
+            assertThat(ClusterChecks.checkEnvironment(mixed, NOW))
+                    .singleElement()
+                    .satisfies(
+                            clusterFinding -> assertThat(clusterFinding.text()).contains("blocked by n2 (1.0)"));
         }
     }
 
@@ -157,21 +163,25 @@ class ClusterChecksTest {
     class Participants {
 
         private ParticipantBacklog waiting(int hazards, int seconds) {
-            return new ParticipantBacklog("bank-b", 3, hazards, NOW.minusSeconds(seconds), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone");
+            return new ParticipantBacklog(
+                    "bank-b", 3, hazards, NOW.minusSeconds(seconds), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone");
         }
 
         @Test
         void branchPendingForAMinuteIsAWarningAndHazardIsAViolation() {
-            assertThat(ClusterChecks.checkBacklogs(List.of(waiting(0, 59)), NOW)).isEmpty();
+            assertThat(ClusterChecks.checkBacklogs(List.of(waiting(0, 59)), NOW))
+                    .isEmpty();
             assertThat(ClusterChecks.checkBacklogs(List.of(waiting(0, 61)), NOW))
                     .singleElement()
                     .satisfies(clusterFinding -> {
                         assertThat(clusterFinding.severity()).isEqualTo(Severity.WARNING);
-                        assertThat(clusterFinding.next().command()).containsExactly("show", "01M7Z66XP0TCR9DVA21MSKNSQF");
+                        assertThat(clusterFinding.next().command())
+                                .containsExactly("show", "01M7Z66XP0TCR9DVA21MSKNSQF");
                     });
             assertThat(ClusterChecks.checkBacklogs(List.of(waiting(1, 1)), NOW))
                     .singleElement()
-                    .satisfies(clusterFinding -> assertThat(clusterFinding.severity()).isEqualTo(Severity.VIOLATION));
+                    .satisfies(clusterFinding ->
+                            assertThat(clusterFinding.severity()).isEqualTo(Severity.VIOLATION));
         }
 
         @Test
@@ -182,7 +192,8 @@ class ClusterChecksTest {
                                     new ParticipantReading("b", 1, 0, 0, "closed"),
                                     new ParticipantReading("c", 1, 0, 2, "open"),
                                     new ParticipantReading("d", 1, 1, 0, "open")),
-                            List.of(new ParticipantBacklog("c", 2, 0, NOW.minusSeconds(5), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone")),
+                            List.of(new ParticipantBacklog(
+                                    "c", 2, 0, NOW.minusSeconds(5), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone")),
                             NOW))
                     .extracting(clusterFinding -> clusterFinding.severity() + " " + clusterFinding.subject())
                     .containsExactly("WARNING c", "WARNING d", "NOTE b");

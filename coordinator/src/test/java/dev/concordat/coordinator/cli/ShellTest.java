@@ -92,7 +92,8 @@ class ShellTest {
 
     @Test
     void rejectsThePlaceholderOfACopiedCommandAsReason() {
-        CommandResult refused = run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON_PLACEHOLDER);
+        CommandResult refused =
+                run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON_PLACEHOLDER);
 
         assertThat(refused.err()).contains("--reason is blank");
     }

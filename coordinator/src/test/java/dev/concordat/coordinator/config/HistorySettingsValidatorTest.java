@@ -45,7 +45,8 @@ class HistorySettingsValidatorTest {
     @Test
     void rejectsANonPositiveOrExcessiveRetention() {
         for (Duration keep : new Duration[] {Duration.ZERO, Duration.ofDays(-1), Duration.ofDays(4_000)}) {
-            assertThatThrownBy(() -> HistorySettingsValidator.check("c", history("jdbc:postgresql://db/history", keep), DATA))
+            assertThatThrownBy(() ->
+                            HistorySettingsValidator.check("c", history("jdbc:postgresql://db/history", keep), DATA))
                     .isInstanceOf(InvalidConfigurationException.class)
                     .hasMessageContaining("concordat.history.keep");
         }

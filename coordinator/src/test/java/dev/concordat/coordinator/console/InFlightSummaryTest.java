@@ -40,8 +40,9 @@ class InFlightSummaryTest {
     void namesAParticipantWithOverdueBranches() {
         TransactionId id = commit("bank");
 
-        StuckTransactions stuckTransactions =
-                InFlightSummary.of(state, START.plus(InFlightSummary.STUCK_AFTER).plusMillis(1)).stuck();
+        StuckTransactions stuckTransactions = InFlightSummary.of(
+                        state, START.plus(InFlightSummary.STUCK_AFTER).plusMillis(1))
+                .stuck();
 
         assertThat(stuckTransactions.transactions()).isOne();
         assertThat(stuckTransactions.since()).isEqualTo(START);
@@ -58,7 +59,8 @@ class InFlightSummaryTest {
     void failedDeliveryIsStuckImmediatelyAndShowsItsError() {
         apply(new Command.ReportFailure(commit("bank"), ONE, "no connection", new LogTime(START.toEpochMilli() + 500)));
 
-        StuckTransactions.StuckBranch stuckBranch = only(InFlightSummary.of(state, START).stuck());
+        StuckTransactions.StuckBranch stuckBranch =
+                only(InFlightSummary.of(state, START).stuck());
 
         assertThat(stuckBranch.lastError()).isEqualTo("no connection");
         assertThat(stuckBranch.attempts()).isOne();
@@ -74,9 +76,12 @@ class InFlightSummaryTest {
         TransactionId last = commit("bank");
         apply(new Command.ReportHazard(last, ONE, "no fence row"));
 
-        StuckTransactions stuckTransactions = InFlightSummary.of(state, START.plusSeconds(60)).stuck();
+        StuckTransactions stuckTransactions =
+                InFlightSummary.of(state, START.plusSeconds(60)).stuck();
 
-        assertThat(stuckTransactions.debtors()).extracting(StuckTransactions.StuckParticipant::participant).containsExactly("bank", "other");
+        assertThat(stuckTransactions.debtors())
+                .extracting(StuckTransactions.StuckParticipant::participant)
+                .containsExactly("bank", "other");
         StuckTransactions.StuckParticipant bank = stuckTransactions.debtors().getFirst();
         assertThat(bank.hazards()).isOne();
         assertThat(bank.branches()).isEqualTo(InFlightSummary.MAX_BRANCHES_SHOWN + 6);
@@ -90,7 +95,8 @@ class InFlightSummaryTest {
             commit("bank-" + each);
         }
 
-        StuckTransactions stuckTransactions = InFlightSummary.of(state, START.plusSeconds(60)).stuck();
+        StuckTransactions stuckTransactions =
+                InFlightSummary.of(state, START.plusSeconds(60)).stuck();
 
         assertThat(stuckTransactions.debtors()).hasSize(InFlightSummary.MAX_PARTICIPANTS_SHOWN);
         assertThat(stuckTransactions.moreDebtors()).isEqualTo(3);
@@ -111,8 +117,10 @@ class InFlightSummaryTest {
     void countsAnUndecidedTransactionWellPastItsDeadline() {
         apply(new Command.Begin(id(), "transfer", Duration.ofSeconds(10)));
 
-        assertThat(InFlightSummary.of(state, START.plusSeconds(15)).stuck().undecided()).isZero();
-        assertThat(InFlightSummary.of(state, START.plusSeconds(16)).stuck().undecided()).isOne();
+        assertThat(InFlightSummary.of(state, START.plusSeconds(15)).stuck().undecided())
+                .isZero();
+        assertThat(InFlightSummary.of(state, START.plusSeconds(16)).stuck().undecided())
+                .isOne();
         assertThat(InFlightSummary.of(state, START.plusSeconds(16)).active()).isOne();
     }
 

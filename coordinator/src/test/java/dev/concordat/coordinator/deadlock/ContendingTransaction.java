@@ -70,7 +70,14 @@ final class ContendingTransaction {
         @Nullable
         Decision outcome;
 
-        RowLock(ContendingTransaction owner, int database, int row, int number, boolean open, long since, long timeout) {
+        RowLock(
+                ContendingTransaction owner,
+                int database,
+                int row,
+                int number,
+                boolean open,
+                long since,
+                long timeout) {
             this.owner = owner;
             this.database = database;
             this.row = row;

@@ -57,7 +57,8 @@ class WaitGraphTest {
     }
 
     private static WaitEdge edge(long waiter, long holder) {
-        return new WaitEdge(Vertex.of(id(waiter)), Vertex.of(id(holder)), () -> "t", null, false, new ObservedInterval(0, 0));
+        return new WaitEdge(
+                Vertex.of(id(waiter)), Vertex.of(id(holder)), () -> "t", null, false, new ObservedInterval(0, 0));
     }
 
     private List<TransactionId> victims() {

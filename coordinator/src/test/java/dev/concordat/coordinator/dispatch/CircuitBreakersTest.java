@@ -14,7 +14,8 @@ class CircuitBreakersTest {
     private static final CallTarget OTHER = new CallTarget(new ParticipantName("other"), null);
 
     private long now = 1_800_000_000_000L;
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(now));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(now));
 
     private void open(CallTarget callTarget) {
         for (int i = 0; i < CircuitSettings.DEFAULT.window(); i++) {

@@ -37,7 +37,8 @@ class DeliveryBackOffTest {
     }
 
     private final FakeCore core = new FakeCore();
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
     private final DeliveryPlan plan = new DeliveryPlan(DispatchSettings.DEFAULT, circuitBreakers, new FixedRandom());
 
     @BeforeEach
@@ -124,7 +125,8 @@ class DeliveryBackOffTest {
         List<Long> waits = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             DeliveryCall deliveryCall = only();
-            List<DeliveryPlan.Report> reports = plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now);
+            List<DeliveryPlan.Report> reports =
+                    plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now);
             plan.onNotRecorded(deliveryCall.branches().getFirst(), core.now);
             assertThat(reports).hasSize(1);
             waits.add(waited());
@@ -141,7 +143,8 @@ class DeliveryBackOffTest {
 
         plan.retryUnconfirmed(core.now);
 
-        assertThat(plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now)).hasSize(1);
+        assertThat(plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now))
+                .hasSize(1);
         plan.retryUnconfirmed(core.now);
         assertThat(waited()).isEqualTo(100);
     }
@@ -351,7 +354,8 @@ class DeliveryBackOffTest {
         DeliveryCall deliveryCall = only();
         plan.forget(id);
 
-        assertThat(plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now)).isEmpty();
+        assertThat(plan.onCallCompleted(deliveryCall, response(deliveryCall, "done"), core.now))
+                .isEmpty();
         assertThat(plan.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -362,10 +366,12 @@ class DeliveryBackOffTest {
             clinic.register("clinic", "i-1", "http://localhost:11");
             clinic.register("clinic", "i-2", "http://localhost:12");
             clinic.abort(FakeCore.held("1", "clinic", "i-2", null));
-            CircuitBreakers closed = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(clinic.now));
+            CircuitBreakers closed =
+                    new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(clinic.now));
             DeliveryPlan drawn = new DeliveryPlan(DispatchSettings.DEFAULT, closed, new Random(seed));
             clinic.applied().outstanding().forEach(delivery -> drawn.deliver(delivery, clinic.now));
-            DeliveryCall first = drawn.next(clinic.now, clinic.applied()).calls().getFirst();
+            DeliveryCall first =
+                    drawn.next(clinic.now, clinic.applied()).calls().getFirst();
             assertThat(first.baseUrl()).isEqualTo("http://localhost:12");
 
             drawn.onCallCompleted(first, REFUSED, clinic.now);

@@ -69,9 +69,13 @@ class DeliveryPlanTest {
             }
             loadAll();
 
-            assertThat(next()).extracting(deliveryCall -> deliveryCall.deliveries().size()).containsExactly(256);
+            assertThat(next())
+                    .extracting(deliveryCall -> deliveryCall.deliveries().size())
+                    .containsExactly(256);
             advancePastBatchDelay();
-            assertThat(next()).extracting(deliveryCall -> deliveryCall.deliveries().size()).containsExactly(44);
+            assertThat(next())
+                    .extracting(deliveryCall -> deliveryCall.deliveries().size())
+                    .containsExactly(44);
         }
 
         @Test
@@ -131,7 +135,9 @@ class DeliveryPlanTest {
             calls.addAll(next());
 
             assertThat(calls)
-                    .extracting(DeliveryCall::verb, deliveryCall -> deliveryCall.deliveries().size())
+                    .extracting(
+                            DeliveryCall::verb,
+                            deliveryCall -> deliveryCall.deliveries().size())
                     .containsExactly(tuple(Verb.COMMIT, 5), tuple(Verb.ABORT, 5));
         }
 
@@ -342,7 +348,9 @@ class DeliveryPlanTest {
             finish(probe, allDone(probe));
             assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);
             List<DeliveryCall> rest = next();
-            assertThat(rest.stream().mapToInt(deliveryCall -> deliveryCall.deliveries().size()).sum())
+            assertThat(rest.stream()
+                            .mapToInt(deliveryCall -> deliveryCall.deliveries().size())
+                            .sum())
                     .isEqualTo(12);
         }
 

@@ -20,7 +20,8 @@ class DeliveryResultTest {
 
     private ObjectAssert<DeliveryResult> assertResult(Decision decision, CallResult result) {
         Delivery delivery = new Delivery(id, key.branch(), new ParticipantName("bank"), null, null, decision, 0);
-        DeliveryCall deliveryCall = new DeliveryCall(new CallTarget(delivery.participant(), null), "http://localhost:1", List.of(delivery));
+        DeliveryCall deliveryCall =
+                new DeliveryCall(new CallTarget(delivery.participant(), null), "http://localhost:1", List.of(delivery));
         return assertThat(DeliveryResult.of(deliveryCall, result).get(key));
     }
 
@@ -37,7 +38,8 @@ class DeliveryResultTest {
     @Test
     void retryResultIsAFailureOfAReachableParticipant() {
         assertResult(Decision.COMMIT, response("retry", null)).isEqualTo(new DeliveryResult.Failed("retry", false));
-        assertResult(Decision.ABORT, response("retry", "busy")).isEqualTo(new DeliveryResult.Failed("retry: busy", false));
+        assertResult(Decision.ABORT, response("retry", "busy"))
+                .isEqualTo(new DeliveryResult.Failed("retry: busy", false));
     }
 
     @Test

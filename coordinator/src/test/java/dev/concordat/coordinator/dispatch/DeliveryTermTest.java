@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 class DeliveryTermTest {
 
     private final FakeCore core = new FakeCore();
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
 
     @BeforeEach
     void registerBank() {
@@ -170,7 +171,8 @@ class DeliveryTermTest {
         term.onApplied(allDelivered(), core.now);
         Deque<DeliveryPlan.Report> inFlight = new ArrayDeque<>();
         for (List<DeliveryCall> calls = calls(term); !calls.isEmpty(); calls = calls(term)) {
-            calls.forEach(deliveryCall -> inFlight.addAll(term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now)));
+            calls.forEach(deliveryCall ->
+                    inFlight.addAll(term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now)));
         }
 
         assertThat(inFlight)
@@ -314,7 +316,8 @@ class DeliveryTermTest {
     /** Returns the report of the term's only call, in which every branch is done. */
     private DeliveryPlan.Report report(DeliveryTerm term) {
         DeliveryCall deliveryCall = calls(term).getFirst();
-        return term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now).getFirst();
+        return term.onCallCompleted(deliveryCall, allDone(deliveryCall), core.now)
+                .getFirst();
     }
 
     private static BranchKey awaited(DeliveryPlan.Report report) {

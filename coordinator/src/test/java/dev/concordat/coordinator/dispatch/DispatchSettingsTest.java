@@ -77,7 +77,9 @@ class DispatchSettingsTest {
 
     @Test
     void circuitStatesAndVerbsHaveFixedWireNames() {
-        assertThat(CircuitState.values()).extracting(CircuitState::wireName).containsExactly("closed", "open", "half-open");
+        assertThat(CircuitState.values())
+                .extracting(CircuitState::wireName)
+                .containsExactly("closed", "open", "half-open");
         assertThat(Verb.values()).extracting(Verb::path).containsExactly("prepare", "commit", "abort");
     }
 }

@@ -35,7 +35,8 @@ class DispatchValuesTest {
                 .isEqualTo(Verb.COMMIT);
         assertThatIllegalArgumentException().isThrownBy(() -> new DeliveryCall(callTarget, "x", List.of()));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new DeliveryCall(callTarget, "x", List.of(delivery(Decision.COMMIT), delivery(Decision.ABORT))));
+                .isThrownBy(() -> new DeliveryCall(
+                        callTarget, "x", List.of(delivery(Decision.COMMIT), delivery(Decision.ABORT))));
     }
 
     @Test

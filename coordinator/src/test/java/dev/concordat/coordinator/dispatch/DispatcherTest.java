@@ -48,7 +48,8 @@ class DispatcherTest {
     private final AtomicBoolean awaited = new AtomicBoolean();
     private final DeliveryWatch watch = new DeliveryWatch(new AdmissionLimiter());
     private volatile int brokenPlan;
-    private final Dispatcher dispatcher = new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, TIMEOUT);
+    private final Dispatcher dispatcher =
+            new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, TIMEOUT);
 
     private DeliveryPlan plan() {
         if (plans.incrementAndGet() == brokenPlan) {

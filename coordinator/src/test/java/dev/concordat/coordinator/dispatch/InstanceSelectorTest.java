@@ -47,7 +47,8 @@ class InstanceSelectorTest {
     @Test
     void targetWithItsOwnUrlUsesOnlyThatUrl() {
         two();
-        InstanceSelector own = new InstanceSelector(new CallTarget(new ParticipantName("bank"), "http://localhost:9"), 0);
+        InstanceSelector own =
+                new InstanceSelector(new CallTarget(new ParticipantName("bank"), "http://localhost:9"), 0);
 
         assertThat(own.next(core.applied(), core.now)).isEqualTo("http://localhost:9");
         assertThat(own.size(core.applied())).isOne();

@@ -21,7 +21,8 @@ class PinnedVotePlanTest {
     private static final long END = BEGIN + Duration.ofMinutes(1).toNanos();
 
     private final FakeCore core = new FakeCore();
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
     private long nanos = BEGIN;
 
     @BeforeEach
@@ -117,6 +118,7 @@ class PinnedVotePlanTest {
         nanos += VotePlan.HOLDER_RETRY_TIMEOUT.toNanos();
 
         assertThat(next(plan))
-                .isEqualTo(new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "instance 9: it has no lease")));
+                .isEqualTo(
+                        new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "instance 9: it has no lease")));
     }
 }

@@ -33,9 +33,10 @@ class PrepareRoundTest {
 
     private final FakeCore core = new FakeCore();
     private final ScriptedGateway gateway = new ScriptedGateway();
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, InstantSource.system());
-    private final PrepareRound round =
-            new PrepareRound(core, gateway, circuitBreakers, DispatchSettings.DEFAULT, InstantSource.system(), new Random(1));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, InstantSource.system());
+    private final PrepareRound round = new PrepareRound(
+            core, gateway, circuitBreakers, DispatchSettings.DEFAULT, InstantSource.system(), new Random(1));
 
     @BeforeEach
     void twoBanks() {
@@ -257,7 +258,8 @@ class PrepareRoundTest {
     void aParticipantThatHangsIsATimeout() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
 
-        assertThat(failed(requestVotes(Duration.ofSeconds(3), "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
+        assertThat(failed(requestVotes(Duration.ofSeconds(3), "1:bank-a")).reason())
+                .isEqualTo(AbortReason.PREPARE_TIMEOUT);
         await().atMost(LONG).until(() -> gateway.interrupted.size() == 1);
     }
 

@@ -194,7 +194,8 @@ public final class SteppedDispatcher implements AppliedListener {
     private DeliveryPlan.Report mutate(DeliveryPlan.Report report, CallResult result) {
         boolean noResponse = injectedBugs.treatsTimeoutAsDone() && result instanceof CallResult.NoAnswer;
         if (report.command() instanceof Command.ReportFailure failure
-                && (noResponse || (injectedBugs.treatsRetryAsDone() && failure.error().startsWith("retry")))) {
+                && (noResponse
+                        || (injectedBugs.treatsRetryAsDone() && failure.error().startsWith("retry")))) {
             return new DeliveryPlan.Report(new Command.Acknowledge(failure.id(), failure.branch()), null);
         }
         if (report.command() instanceof Command.ReportHazard hazard && injectedBugs.treatsHazardAsDone()) {

@@ -103,7 +103,8 @@ public final class SteppedRound implements Round {
     }
 
     private void onCallCompleted(ActiveRound round, VotePlan plan, VotePlan.Step.Post post, CallResult result) {
-        plan.onCallCompleted(post, result, view.applied(), schedule.nanos(), now()).forEach(round::take);
+        plan.onCallCompleted(post, result, view.applied(), schedule.nanos(), now())
+                .forEach(round::take);
         step(round, plan);
     }
 

@@ -30,7 +30,8 @@ class VotePlanTest {
     private static final long END = BEGIN + Duration.ofSeconds(10).toNanos();
 
     private final FakeCore core = new FakeCore();
-    private final CircuitBreakers circuitBreakers = new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
+    private final CircuitBreakers circuitBreakers =
+            new CircuitBreakers(CircuitSettings.DEFAULT, () -> Instant.ofEpochMilli(core.now));
     private final TransactionId id = core.id();
     private long nanos = BEGIN;
 
@@ -45,7 +46,8 @@ class VotePlanTest {
 
     private VotePlan of(List<String> branches) {
         List<BranchId> requested = branches.stream().map(BranchId::new).toList();
-        return new VotePlan(id, BANK, requested, END, DispatchSettings.DEFAULT, circuitBreakers, new InstanceSelector(BANK, 0));
+        return new VotePlan(
+                id, BANK, requested, END, DispatchSettings.DEFAULT, circuitBreakers, new InstanceSelector(BANK, 0));
     }
 
     private Step next(VotePlan plan) {
@@ -146,7 +148,8 @@ class VotePlanTest {
         void pausesGrowToOneSecondForAnyKindOfFailure() {
             VotePlan plan = of("1");
             List<Long> pauses = new ArrayList<>();
-            for (CallResult result : List.of(UNUSABLE, NO_RESPONSE, responded(), UNUSABLE, UNUSABLE, UNUSABLE, UNUSABLE)) {
+            for (CallResult result :
+                    List.of(UNUSABLE, NO_RESPONSE, responded(), UNUSABLE, UNUSABLE, UNUSABLE, UNUSABLE)) {
                 end(plan, post(plan), result);
                 pauses.add(pause(plan).toMillis());
             }
@@ -275,7 +278,8 @@ class VotePlanTest {
             advance(DispatchSettings.DEFAULT.unreachableAfter());
 
             assertThat(next(plan))
-                    .isEqualTo(new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "no instance is registered")));
+                    .isEqualTo(
+                            new Step.Unreachable(new VoteEvent.Unreachable(unregistered, "no instance is registered")));
         }
     }
 
@@ -320,7 +324,8 @@ class VotePlanTest {
         @Test
         void otherFailuresDoNotOpenTheCircuit() {
             VotePlan plan = of("1");
-            for (CallResult result : List.of(NO_RESPONSE, UNUSABLE, NO_RESPONSE, UNUSABLE, NO_RESPONSE, NO_RESPONSE, NO_RESPONSE)) {
+            for (CallResult result :
+                    List.of(NO_RESPONSE, UNUSABLE, NO_RESPONSE, UNUSABLE, NO_RESPONSE, NO_RESPONSE, NO_RESPONSE)) {
                 end(plan, post(plan), result);
                 assertThat(pause(plan)).isPositive();
             }

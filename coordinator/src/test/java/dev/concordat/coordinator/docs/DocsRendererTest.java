@@ -58,7 +58,8 @@ class DocsRendererTest {
             PROBLEM_OF_A_SERVICE.matcher(Files.readString(file)).results().forEach(found -> slugs.add(found.group(1)));
         }
         assertThat(slugs).contains("branch-refused", "held-elsewhere", "foreign-cluster");
-        assertThat(slugs).allSatisfy(slug -> assertThat(docsRenderer.problem(slug)).isPresent());
+        assertThat(slugs)
+                .allSatisfy(slug -> assertThat(docsRenderer.problem(slug)).isPresent());
     }
 
     @Test

@@ -106,7 +106,10 @@ class HistoryFailoverIT {
             random.nextBytes(bits);
             TransactionId id = TransactionId.of(System.currentTimeMillis(), bits);
             await().atMost(TIMEOUT).ignoreException(CompletionException.class).until(() -> {
-                historyNode.log().append(List.of(new Command.DecideCommit(id, READ))).join();
+                historyNode
+                        .log()
+                        .append(List.of(new Command.DecideCommit(id, READ)))
+                        .join();
                 return true;
             });
             committed.add(id.value());

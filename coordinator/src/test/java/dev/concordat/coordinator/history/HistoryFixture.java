@@ -25,7 +25,8 @@ final class HistoryFixture implements AutoCloseable {
                 .addFirst(new MapPropertySource("test", Map.of("concordat.history.url", database.url())));
         context.registerBean(
                 HistorySettings.class,
-                () -> new HistorySettings("test", database.url(), database.user(), database.password(), retention, actions));
+                () -> new HistorySettings(
+                        "test", database.url(), database.user(), database.password(), retention, actions));
         context.registerBean(InstantSource.class, InstantSource::system);
         context.registerBean(MeterRegistry.class, SimpleMeterRegistry::new);
         context.registerBean(JsonMapper.class, () -> new JsonMapper());

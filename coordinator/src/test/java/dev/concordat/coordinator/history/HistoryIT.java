@@ -273,7 +273,8 @@ class HistoryIT {
         Set<String> ended = new HashSet<>();
         long begun = System.nanoTime();
         for (int i = 0; i < many; i++) {
-            ended.add(log.advance(Duration.ofMillis(1)).commit("bank-a", "bank-b").value());
+            ended.add(
+                    log.advance(Duration.ofMillis(1)).commit("bank-a", "bank-b").value());
         }
         long fed = System.nanoTime();
         awaitRows(ended.size());
@@ -299,7 +300,9 @@ class HistoryIT {
         log.advance(Duration.ofHours(1));
         TransactionId resolved = hazard();
         log.apply(new Command.Resolve(
-                resolved, new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "seen in its ledger", "ann")));
+                resolved,
+                new BranchId("1"),
+                new Resolution(Resolution.VerifiedOutcome.COMMITTED, "seen in its ledger", "ann")));
         awaitRows(2);
         ActionView resolve = new ActionView(
                 "",

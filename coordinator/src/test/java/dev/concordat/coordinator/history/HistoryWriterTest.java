@@ -119,11 +119,14 @@ class HistoryWriterTest {
         both.apply(new Command.RecordAction("ann", "hand-over", "n2", "maintenance"));
         assertThat(history.actions).isEmpty();
         drain(feeder(second));
-        assertThat(history.actions.values()).extracting(OperatorAction::action).containsExactlyInAnyOrder("retry", "hand-over");
+        assertThat(history.actions.values())
+                .extracting(OperatorAction::action)
+                .containsExactlyInAnyOrder("retry", "hand-over");
         drain(historyWriter);
         // Once the transaction finishes, its timeline includes the retry too.
         both.advance(SECOND).acknowledge(stuck);
-        OperatorActions.of(both.finished(stuck)).forEach(reported -> history.record(List.of(OperatorAction.of(reported))));
+        OperatorActions.of(both.finished(stuck))
+                .forEach(reported -> history.record(List.of(OperatorAction.of(reported))));
         assertThat(history.actions).hasSize(2);
     }
 
@@ -173,7 +176,8 @@ class HistoryWriterTest {
         log.commit("bank-a");
         log.lead();
         drain(historyWriter);
-        assertThat(history.gaps).containsExactly(new GapView(Instant.EPOCH, ManualClockLog.START.minus(Duration.ofHours(1))));
+        assertThat(history.gaps)
+                .containsExactly(new GapView(Instant.EPOCH, ManualClockLog.START.minus(Duration.ofHours(1))));
     }
 
     @Test
@@ -295,7 +299,8 @@ class HistoryWriterTest {
         }
         history.fails = () -> false;
         feeders.forEach(HistoryWriterTest::drain);
-        assertThat(history.rows.values().stream().filter(historyRow -> !historyRow.status().equals("aborting")))
+        assertThat(history.rows.values().stream()
+                        .filter(historyRow -> !historyRow.status().equals("aborting")))
                 .as("seed " + seed)
                 .extracting(HistoryRow::id)
                 .containsExactlyElementsOf(ended);

@@ -64,8 +64,10 @@ final class InMemoryHistoryStore implements HistoryStore {
         run(() -> {
             transactions.stream()
                     .map(transaction -> HistoryRow.of(transaction, VIEWS))
-                    .forEach(historyRow ->
-                            rows.merge(historyRow.id(), historyRow, (known, given) -> given.rank() > known.rank() ? given : known));
+                    .forEach(historyRow -> rows.merge(
+                            historyRow.id(),
+                            historyRow,
+                            (known, given) -> given.rank() > known.rank() ? given : known));
             written = written == null ? until : LogTime.max(written, until);
         });
     }

@@ -125,7 +125,8 @@ public final class FakeLog implements ReplicatedLog {
                 term == null ? 0 : term,
                 raftRole,
                 term != null,
-                List.of(new LogStatus.Member(NODE, raftRole, "localhost:0", last, Instant.ofEpochMilli(clock.millis()))),
+                List.of(new LogStatus.Member(
+                        NODE, raftRole, "localhost:0", last, Instant.ofEpochMilli(clock.millis()))),
                 new LogStatus.Indices(last, last, last, snapshot));
     }
 

@@ -72,7 +72,9 @@ class GoldenFilesTest {
             new Command.Retry(id(5)),
             new Command.ReportHazard(id(5), new BranchId("1"), null),
             new Command.Resolve(
-                    id(5), new BranchId("1"), new Resolution(Resolution.VerifiedOutcome.COMMITTED, "looked at the books", "ops")),
+                    id(5),
+                    new BranchId("1"),
+                    new Resolution(Resolution.VerifiedOutcome.COMMITTED, "looked at the books", "ops")),
             new Command.AbortIfExpired(id(1)),
             new Command.InquireExpired(id(6), new BranchId("1.1")),
             new Command.AnnounceNode(new ClusterNode("n1", "http://127.0.0.1:8700", 1, "0.1.0")),

@@ -31,10 +31,12 @@ class JointEntryTest {
 
         replica.apply(1, joint);
 
-        assertThat(pendingAppend.replies().join()).singleElement().isInstanceOfSatisfying(Reply.Accepted.class, reply -> {
-            assertThat(reply.transaction().id()).isEqualTo(Samples.id(1));
-            assertThat(reply.changed()).isTrue();
-        });
+        assertThat(pendingAppend.replies().join())
+                .singleElement()
+                .isInstanceOfSatisfying(Reply.Accepted.class, reply -> {
+                    assertThat(reply.transaction().id()).isEqualTo(Samples.id(1));
+                    assertThat(reply.changed()).isTrue();
+                });
         assertThat(replica.applied().state().table().size()).isEqualTo(2);
     }
 

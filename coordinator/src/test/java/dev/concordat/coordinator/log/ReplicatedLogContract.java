@@ -204,8 +204,9 @@ public abstract class ReplicatedLogContract {
         await(log().append(List.of(begin(Samples.id(12)))));
 
         if (isLeader()) {
-            Awaitility.await().atMost(TIMEOUT).until(() -> observer().terms
-                    .contains(log().status().term()));
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> observer().terms.contains(log().status().term()));
         }
     }
 

@@ -84,6 +84,7 @@ class LoopTest {
 
         loop.close();
 
-        await().atMost(TIMEOUT).until(() -> !Objects.requireNonNull(thread.get()).isAlive());
+        await().atMost(TIMEOUT)
+                .until(() -> !Objects.requireNonNull(thread.get()).isAlive());
     }
 }

@@ -50,7 +50,8 @@ class OutstandingDeliveriesTest {
         apply(commit(1, "1"), 5);
         apply(new Command.ReportHazard(Samples.id(2), new BranchId("2"), null), 6);
 
-        assertThat(OutstandingDeliveries.of(state)).isEqualTo(new OutstandingDeliveries(1, new LogTime(NOW.millis() + 1000)));
+        assertThat(OutstandingDeliveries.of(state))
+                .isEqualTo(new OutstandingDeliveries(1, new LogTime(NOW.millis() + 1000)));
     }
 
     @Test

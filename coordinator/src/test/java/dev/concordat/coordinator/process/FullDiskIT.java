@@ -65,10 +65,13 @@ class FullDiskIT {
             NodeProcess.Commit commit = node.commitLarge();
             if (commit.response().statusCode() == 503) {
                 assertThat(commit.response().body()).contains("free space is low", "concordat.disk.min-free");
-                assertThat(commit.response().headers().firstValue("Retry-After")).isPresent();
+                assertThat(commit.response().headers().firstValue("Retry-After"))
+                        .isPresent();
                 return last;
             }
-            assertThat(commit.response().statusCode()).as(commit.response().body()).isEqualTo(200);
+            assertThat(commit.response().statusCode())
+                    .as(commit.response().body())
+                    .isEqualTo(200);
             last = commit.transaction();
         }
         throw new AssertionError("nothing was refused in " + MAX_COMMITS + " commits");

@@ -125,8 +125,7 @@ class LimitsIT {
             node.stopCommits();
             node.sendAll(1, 1, batch);
 
-            assertThat(node.process.metric("concordat_transactions_unfinished"))
-                    .isEqualTo(2_000_000);
+            assertThat(node.process.metric("concordat_transactions_unfinished")).isEqualTo(2_000_000);
             assertThat(decide(node, "commit", branches(1, "prepared")))
                     .startsWith("503")
                     .contains("2000000");

@@ -159,8 +159,7 @@ class LockLimitsIT {
     }
 
     private static void awaitWaiters(LoadedNode node, long count) {
-        Awaitility.await().atMost(LIMIT).untilAsserted(() -> assertThat(
-                        node.process.metric("concordat_locks_waiting"))
+        Awaitility.await().atMost(LIMIT).untilAsserted(() -> assertThat(node.process.metric("concordat_locks_waiting"))
                 .isEqualTo(count));
     }
 

@@ -98,7 +98,9 @@ class PowerCutIT {
         }
         for (Future<NodeProcess.Commit> each : commits) {
             NodeProcess.Commit commit = each.get();
-            assertThat(commit.response().statusCode()).as(commit.response().body()).isEqualTo(200);
+            assertThat(commit.response().statusCode())
+                    .as(commit.response().body())
+                    .isEqualTo(200);
             committed.add(commit.transaction());
         }
     }

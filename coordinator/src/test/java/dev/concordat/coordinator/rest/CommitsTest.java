@@ -53,8 +53,8 @@ class CommitsTest {
     }
 
     private static Response post(String path, String body, String principal, String... more) {
-        Stream<String> usual =
-                Stream.of("Content-Type", "application/json", "Authorization", "Bearer token-of-" + principal + "-1234");
+        Stream<String> usual = Stream.of(
+                "Content-Type", "application/json", "Authorization", "Bearer token-of-" + principal + "-1234");
         return node.send(
                 "POST", path, body, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
     }
@@ -64,13 +64,16 @@ class CommitsTest {
     }
 
     private static List<JsonNode> commit(String principal, Stream<String> commits) {
-        Response response = post("/v1/commits", commits.collect(Collectors.joining(",", "{\"commits\":[", "]}")), principal);
+        Response response =
+                post("/v1/commits", commits.collect(Collectors.joining(",", "{\"commits\":[", "]}")), principal);
         assertThat(response.status()).as(response.response().body()).isEqualTo(200);
         return response.json().path("answers").valueStream().toList();
     }
 
     private static List<Integer> statuses(List<JsonNode> responses) {
-        return responses.stream().map(response -> response.path("status").asInt()).toList();
+        return responses.stream()
+                .map(response -> response.path("status").asInt())
+                .toList();
     }
 
     @Test

@@ -69,8 +69,8 @@ class ConsoleScreenshots {
                 RunningNode n2 = node("n2", members);
                 RunningNode n3 = node("n3", members);
                 FixedResultParticipant bank = new FixedResultParticipant("done", "");
-                FixedResultParticipant ledger =
-                        new FixedResultParticipant("hazard", "neither the prepared transaction nor its fence row is there")) {
+                FixedResultParticipant ledger = new FixedResultParticipant(
+                        "hazard", "neither the prepared transaction nor its fence row is there")) {
             n1.awaitReadiness(200);
             n2.awaitReadiness(200);
             n3.awaitReadiness(200);
@@ -136,7 +136,8 @@ class ConsoleScreenshots {
 
     private void capture(ConsoleBrowser browser, String base) throws IOException {
         Path target = Path.of(System.getProperty("console.pictures", "."));
-        List<Appearance> appearances = Boolean.getBoolean("console.all-looks") ? List.of(Appearance.values()) : List.of(Appearance.LIGHT);
+        List<Appearance> appearances =
+                Boolean.getBoolean("console.all-looks") ? List.of(Appearance.values()) : List.of(Appearance.LIGHT);
         for (Appearance appearance : appearances) {
             try (View view = browser.open("", appearance.options())) {
                 Page page = view.page();

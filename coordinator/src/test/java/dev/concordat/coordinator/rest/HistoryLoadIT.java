@@ -112,7 +112,11 @@ class HistoryLoadIT {
             during(NONE, () -> {}, fixture, () -> {});
             during("killed", server::crash, fixture, server::restart);
             during("slow", () -> fixture.run(SLOW), fixture, () -> fixture.run("drop trigger slow on history_feed"));
-            during("full", () -> fixture.run(FULL), fixture, () -> fixture.run("drop trigger no_space on history_transaction"));
+            during(
+                    "full",
+                    () -> fixture.run(FULL),
+                    fixture,
+                    () -> fixture.run("drop trigger no_space on history_transaction"));
         }
     }
 

@@ -100,7 +100,8 @@ class HotCallsTest {
     }
 
     private static Call inquiry(String description, String inquiries) {
-        return new Call(description, OUTCOMES, "{\"inquiries\":[" + inquiries + "]}", "token-of-participant-1234", List.of());
+        return new Call(
+                description, OUTCOMES, "{\"inquiries\":[" + inquiries + "]}", "token-of-participant-1234", List.of());
     }
 
     static List<Call> calls() {

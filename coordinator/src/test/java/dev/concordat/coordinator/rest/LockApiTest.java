@@ -147,7 +147,8 @@ class LockApiTest {
         assertThat(as("shop", "GET", "/v1/locks/c", null).status())
                 .as("all or none")
                 .isEqualTo(404);
-        Future<Response> waiter = callers.submit(() -> lock("shop", second, "\"names\":[\"b\",\"c\"],\"wait\":\"30s\""));
+        Future<Response> waiter =
+                callers.submit(() -> lock("shop", second, "\"names\":[\"b\",\"c\"],\"wait\":\"30s\""));
         awaitWaiters("b", 1);
 
         assertThat(transaction("shop", first, "/commit", BRANCH).text("status")).isEqualTo("committing");

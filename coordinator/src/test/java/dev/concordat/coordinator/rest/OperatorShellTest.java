@@ -183,7 +183,8 @@ class OperatorShellTest {
             assertThat(failed.code()).isEqualTo(3);
             assertThat(failed.out()).startsWith("Retried, and 1 branch did not do it: north.");
 
-            CommandResult resolved = run("resolve", transaction, "1", "--outcome=committed", "--reason=the row is there");
+            CommandResult resolved =
+                    run("resolve", transaction, "1", "--outcome=committed", "--reason=the row is there");
             assertThat(resolved.code()).as(resolved.err()).isZero();
             assertThat(resolved.err()).contains("this cannot be undone");
             assertThat(resolved.out()).contains("counts as committed", "the row is there");

@@ -190,7 +190,11 @@ class OwnershipMatrixTest {
 
     private static String begin(String principal, String lock) {
         String id = node.newId().value();
-        assertThat(send(principal, "PUT", "/v1/transactions/" + id + "/locks", "{'names':['" + lock + "'],'timeout':'10m'}")
+        assertThat(send(
+                                principal,
+                                "PUT",
+                                "/v1/transactions/" + id + "/locks",
+                                "{'names':['" + lock + "'],'timeout':'10m'}")
                         .status())
                 .isEqualTo(200);
         return id;

@@ -230,12 +230,15 @@ class SecurityMatrixTest {
             })
     void noSpellingOfAUrlBypassesAuthorization(String path) {
         assertThat(node.send("POST", path, null).status()).isBetween(400, 405);
-        assertThat(node.send("POST", path, null, TestPrincipal.CLIENT.authHeaders()).status()).isBetween(400, 405);
+        assertThat(node.send("POST", path, null, TestPrincipal.CLIENT.authHeaders())
+                        .status())
+                .isBetween(400, 405);
     }
 
     @Test
     void clientRoleCannotViewTheConsole() {
-        assertThat(node.get("/console/live", TestPrincipal.CLIENT.authHeaders()).slug()).isEqualTo("forbidden");
+        assertThat(node.get("/console/live", TestPrincipal.CLIENT.authHeaders()).slug())
+                .isEqualTo("forbidden");
     }
 
     @Test

@@ -119,7 +119,8 @@ class TransactionApiTest {
                 node.post(at(id) + "/branches", "{\"branch\":\"1\",\"participant\":\"clinic\"}"),
                 409,
                 "branch-conflict");
-        Response voted = node.post(at(id) + "/branches", held.replace("\"instance", "\"vote\":\"prepared\",\"instance"));
+        Response voted =
+                node.post(at(id) + "/branches", held.replace("\"instance", "\"vote\":\"prepared\",\"instance"));
         assertThat(voted.status()).isEqualTo(200);
         assertThat(voted.text("vote")).isEqualTo("prepared");
         assertThat(node.get(at(id))

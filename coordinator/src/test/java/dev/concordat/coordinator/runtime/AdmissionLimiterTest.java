@@ -127,10 +127,10 @@ class AdmissionLimiterTest {
     @Test
     void queuesNoMoreWorkThanIsActiveAfterARejection() {
         AdmissionLimiter full = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
-        assertThat(waitingOf(full, 1, AdmissionLimiter.MAX_QUEUED + 1))
-                .isEqualTo(AdmissionLimiter.MAX_QUEUED);
+        assertThat(waitingOf(full, 1, AdmissionLimiter.MAX_QUEUED + 1)).isEqualTo(AdmissionLimiter.MAX_QUEUED);
 
-        assertThat(waitingOf(full, AdmissionLimiter.MAX_PERMITS_PER_REQUEST, 10)).isEqualTo(2);
+        assertThat(waitingOf(full, AdmissionLimiter.MAX_PERMITS_PER_REQUEST, 10))
+                .isEqualTo(2);
 
         nanos.addAndGet(AdmissionLimiter.OVERLOADED_FOR.toNanos());
         assertThat(waitingOf(full, AdmissionLimiter.MAX_PERMITS_PER_REQUEST, 10))

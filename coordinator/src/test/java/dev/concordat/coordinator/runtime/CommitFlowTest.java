@@ -243,7 +243,8 @@ class CommitFlowTest {
 
         private PendingCall<Reply> begin(TransactionId of, BranchSpec... branches) {
             return fixture.coordinator.beginCommit(
-                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
+                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO),
+                    Requester.UNIDENTIFIED);
         }
 
         @Test

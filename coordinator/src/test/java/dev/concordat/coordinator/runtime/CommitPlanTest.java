@@ -162,8 +162,7 @@ class CommitPlanTest {
             plan.start();
             plan.onInsufficientSpace(full);
 
-            assertThatThrownBy(() -> plan.onRead(CoordinatorState.empty(), NOW))
-                    .isSameAs(full);
+            assertThatThrownBy(() -> plan.onRead(CoordinatorState.empty(), NOW)).isSameAs(full);
         }
 
         @Test
@@ -216,8 +215,7 @@ class CommitPlanTest {
 
             assertThat(plan.votingTimeout(state(begin(VOTING.minusMillis(1))), NOW, NANOS))
                     .isEqualTo(VOTING.minusMillis(1));
-            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT)))
-                    .isEqualTo(abort(AbortReason.DEADLINE_PASSED));
+            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT))).isEqualTo(abort(AbortReason.DEADLINE_PASSED));
         }
 
         @Test
@@ -225,8 +223,7 @@ class CommitPlanTest {
             CommitPlan plan = planAwaitingVotes(branch("1", null));
 
             assertThat(plan.votingTimeout(state(begin(VOTING)), NOW, NANOS)).isEqualTo(VOTING);
-            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT)))
-                    .isEqualTo(abort(AbortReason.PREPARE_TIMEOUT));
+            assertThat(plan.onVotes(failed(AbortReason.PREPARE_TIMEOUT))).isEqualTo(abort(AbortReason.PREPARE_TIMEOUT));
         }
     }
 

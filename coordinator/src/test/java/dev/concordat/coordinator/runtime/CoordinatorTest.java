@@ -45,7 +45,8 @@ class CoordinatorTest {
         private final TransactionId second = begun();
 
         private TransactionId begun() {
-            return coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED) instanceof Reply.Accepted accepted
+            return coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED)
+                            instanceof Reply.Accepted accepted
                     ? accepted.transaction().id()
                     : fixture.id();
         }
@@ -69,7 +70,8 @@ class CoordinatorTest {
             CommitOrder order =
                     new CommitOrder(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThat(decided(coordinator.commit(order, Requester.UNIDENTIFIED)).decision())
+            assertThat(decided(coordinator.commit(order, Requester.UNIDENTIFIED))
+                            .decision())
                     .isEqualTo(Decision.COMMIT);
             assertThat(decided(coordinator.abort(second, null, List.of(), Requester.UNIDENTIFIED))
                             .decision())

@@ -54,7 +54,8 @@ class GroupCommitFailuresTest {
     @Test
     void unresponsiveLogYieldsAnIndeterminateOutcome() {
         EndingLog log = new EndingLog(new CompletableFuture<>());
-        GroupCommit withShortTimeout = new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
+        GroupCommit withShortTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
 
         assertThatThrownBy(() -> withShortTimeout.submit(COMMAND).join())
                 .hasCauseInstanceOf(IndeterminateException.class)

@@ -104,7 +104,8 @@ class GroupCommitTest {
     @Test
     void unawaitedCommandJoinsTheNextEntry() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
         var first = withLongTimeout.submitBatched(new Command.AdvanceTime());
         var second = withLongTimeout.submitBatched(new Command.AdvanceTime());
@@ -120,7 +121,8 @@ class GroupCommitTest {
     @Test
     void unawaitedCommandGetsItsOwnEntryAfterADelay() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
         var alone = withLongTimeout.submitBatched(new Command.AdvanceTime());
         later.removeFirst().run();
@@ -141,7 +143,8 @@ class GroupCommitTest {
     @Test
     void completionOfAnotherEntryDoesNotFlushUnawaitedCommands() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
         var commit = withLongTimeout.submit(new Command.AdvanceTime());
         var acknowledgement = withLongTimeout.submitBatched(new Command.AdvanceTime());
 
@@ -157,7 +160,8 @@ class GroupCommitTest {
     @Test
     void overdueCommandIsAppendedOnceTheLogIsIdle() {
         List<Runnable> later = new ArrayList<>();
-        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
         for (int i = 0; i < GroupCommit.MAX_ENTRIES_IN_FLIGHT; i++) {
             var unused = withLongTimeout.submit(new Command.AdvanceTime());
         }
@@ -171,7 +175,8 @@ class GroupCommitTest {
 
     @Test
     void fullGroupIsAppendedWithoutDelay() {
-        GroupCommit withLongTimeout = new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
+        GroupCommit withLongTimeout =
+                new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
 
         for (int i = 0; i < GroupCommit.MAX_BATCH_SIZE; i++) {
             var unused = withLongTimeout.submitBatched(new Command.AdvanceTime());

@@ -65,7 +65,8 @@ class InquiryPlanTest {
         response.start();
 
         assertThat(response.onRead(STATE, NOW)).isEqualTo(new Step.Propose(List.of(entry(UNKNOWN))));
-        assertThat(response.onReplies(List.of(responseOf(Outcome.ABORT)))).isEqualTo(new Step.Respond(List.of(Outcome.ABORT)));
+        assertThat(response.onReplies(List.of(responseOf(Outcome.ABORT))))
+                .isEqualTo(new Step.Respond(List.of(Outcome.ABORT)));
     }
 
     @Test
@@ -98,7 +99,8 @@ class InquiryPlanTest {
         response.start();
         response.onRead(STATE, NOW);
 
-        assertThat(response.onReplies(List.of(responseOf(Outcome.COMMIT), responseOf(Outcome.COMMIT), responseOf(Outcome.ABORT))))
+        assertThat(response.onReplies(
+                        List.of(responseOf(Outcome.COMMIT), responseOf(Outcome.COMMIT), responseOf(Outcome.ABORT))))
                 .isEqualTo(new Step.Respond(List.of(Outcome.PENDING, Outcome.COMMIT, Outcome.ABORT)));
     }
 

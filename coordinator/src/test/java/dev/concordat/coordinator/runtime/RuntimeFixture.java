@@ -37,7 +37,12 @@ final class RuntimeFixture {
     final CompletionWatch completions = new CompletionWatch(log::applied);
     final ScriptedVoting voting = new ScriptedVoting();
     final Coordinator coordinator = new Coordinator(
-            access, proposer, voting, completions, clock, new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
+            access,
+            proposer,
+            voting,
+            completions,
+            clock,
+            new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
 
     RuntimeFixture() {
         feed.subscribe(completions);
@@ -93,7 +98,8 @@ final class RuntimeFixture {
         RoundResult next;
 
         @Override
-        public RoundResult requestVotes(TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
+        public RoundResult requestVotes(
+                TransactionId id, List<Branch> branches, Duration timeout, @Nullable TraceParent trace) {
             requests.add(new VoteRequest(id, branches.stream().map(Branch::id).toList(), timeout));
             Runnable once = during;
             during = () -> {};

@@ -113,7 +113,8 @@ public final class SteppedCoordinator {
         withRetries(log::read, certain, new RetryPlan(schedule.nanos(), timeout));
     }
 
-    private <T> void withRetries(Supplier<CompletableFuture<T>> attempt, ResultHandler<T> handler, RetryPlan retryPlan) {
+    private <T> void withRetries(
+            Supplier<CompletableFuture<T>> attempt, ResultHandler<T> handler, RetryPlan retryPlan) {
         var unused = attempt.get()
                 .whenComplete((value, thrown) -> schedule.after(
                         0,
@@ -230,7 +231,9 @@ public final class SteppedCoordinator {
                 read(new ResultHandler<>(
                         recent -> runStep(steps, steps.onRead(recent, clock.millis()), handler), handler.failed()));
             case InquiryPlan.Step.Apply apply ->
-                apply(apply.command(), new ResultHandler<>(noted -> runStep(steps, steps.onApplied(), handler), handler.failed()));
+                apply(
+                        apply.command(),
+                        new ResultHandler<>(noted -> runStep(steps, steps.onApplied(), handler), handler.failed()));
             case InquiryPlan.Step.Propose propose -> propose(steps, propose.commands(), handler);
         }
     }

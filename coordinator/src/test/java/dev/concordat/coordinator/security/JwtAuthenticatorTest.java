@@ -141,7 +141,8 @@ class JwtAuthenticatorTest {
         byte[] published = key.toPublicJWK().toString().getBytes(StandardCharsets.UTF_8);
         assertThat(bearers.authenticate(signed(JWSAlgorithm.HS256, "JWT", new MACSigner(published), claims())))
                 .isNull();
-        assertThat(bearers.authenticate(new PlainJWT(claims().build()).serialize())).isNull();
+        assertThat(bearers.authenticate(new PlainJWT(claims().build()).serialize()))
+                .isNull();
         String good = signed(claims());
         assertThat(bearers.authenticate(good.substring(0, good.length() - 8) + "AAAAAAAA"))
                 .isNull();
@@ -175,8 +176,8 @@ class JwtAuthenticatorTest {
                 at("/keys"),
                 "concordat",
                 new JwtAuthenticator.Claims("sub", "https://bank.example/scope", Map.of("read", Role.VIEWER)));
-        Caller caller =
-                other.authenticate(signed(claims().subject("auth0|77").claim("https://bank.example/scope", "openid read")));
+        Caller caller = other.authenticate(
+                signed(claims().subject("auth0|77").claim("https://bank.example/scope", "openid read")));
         assertThat(caller).isEqualTo(Caller.named("auth0|77", EnumSet.of(Role.VIEWER)));
     }
 

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
 import dev.concordat.coordinator.simulation.MultiClusterSimulation.ClusterMutant;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;

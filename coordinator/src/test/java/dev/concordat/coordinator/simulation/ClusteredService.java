@@ -1,19 +1,19 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
 import dev.concordat.coordinator.simulation.MultiClusterSimulation.ClusterMutant;
+import dev.concordat.coordinator.simulation.MultiClusterSimulation.Goal;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
-import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.BranchClusterCheck;
+import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RendezvousHash;
-import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.initiator.CompletionPlan;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortResult;
@@ -171,8 +171,8 @@ final class ClusteredService {
             respond.accept(new Response(false, ""));
             return;
         }
-        OwningCluster cluster =
-                new OwningCluster(named, named.equals(MultiClusterSimulation.DEFAULT), !released && header.cluster() != null);
+        OwningCluster cluster = new OwningCluster(
+                named, named.equals(MultiClusterSimulation.DEFAULT), !released && header.cluster() != null);
         BranchRegistry registry = BranchRegistry.ofCall(header.branch(), name);
         BranchClusterCheck echo = new BranchClusterCheck(cluster);
         work(
@@ -196,7 +196,9 @@ final class ClusteredService {
         BranchKey key = cluster.key(id, local);
         boolean fenced = fence.containsKey(row(key));
         if (!fenced) {
-            prepared.put(new Gid(owner, key, Duration.ofMillis(MultiClusterSimulation.TIMEOUT)).format(), context.eventQueue.now());
+            prepared.put(
+                    new Gid(owner, key, Duration.ofMillis(MultiClusterSimulation.TIMEOUT)).format(),
+                    context.eventQueue.now());
         }
         registry.recordVote(local, fenced ? Vote.REFUSED : Vote.PREPARED);
         if (callees.isEmpty()) {
@@ -299,13 +301,16 @@ final class ClusteredService {
         List<RecoveryPlan.WaitingBranch> found = new ArrayList<>();
         prepared.forEach((text, at) -> {
             Gid gid = Gid.parse(owner, text).orElseThrow();
-            found.add(new RecoveryPlan.WaitingBranch(gid.key(), Duration.ofMillis(context.eventQueue.now() - at), gid.timeout()));
+            found.add(new RecoveryPlan.WaitingBranch(
+                    gid.key(), Duration.ofMillis(context.eventQueue.now() - at), gid.timeout()));
         });
         for (String cluster : context.clusters.keySet()) {
             if (uses(cluster)) {
                 inquire(
                         cluster,
-                        context.is(ClusterMutant.INQUIRES_AT_THE_DEFAULT_CLUSTER) ? MultiClusterSimulation.DEFAULT : cluster,
+                        context.is(ClusterMutant.INQUIRES_AT_THE_DEFAULT_CLUSTER)
+                                ? MultiClusterSimulation.DEFAULT
+                                : cluster,
                         found);
             } else if (context.is(ClusterMutant.INQUIRES_ABOUT_AN_UNCONFIGURED_CLUSTER_AT_THE_DEFAULT)) {
                 inquire(cluster, MultiClusterSimulation.DEFAULT, found);

@@ -36,7 +36,12 @@ final class CommitGroups {
     /** The response for one transaction of a group. */
     record Part(TransactionId id, SimulatedNode.Response<Reply> answer) {}
 
-    private record QueuedCommit(Commit commit, SimulatedNode node, long timeout, BooleanSupplier wanted, RetryingRequest.ResultListener<Reply> heard)
+    private record QueuedCommit(
+            Commit commit,
+            SimulatedNode node,
+            long timeout,
+            BooleanSupplier wanted,
+            RetryingRequest.ResultListener<Reply> heard)
             implements CommitBatchPlan.Item {
 
         @Override
@@ -56,7 +61,12 @@ final class CommitGroups {
         this.plan = new CommitBatchPlan<>(MAX_IN_FLIGHT);
     }
 
-    void submit(Commit commit, SimulatedNode node, long timeout, BooleanSupplier isWanted, RetryingRequest.ResultListener<Reply> received) {
+    void submit(
+            Commit commit,
+            SimulatedNode node,
+            long timeout,
+            BooleanSupplier isWanted,
+            RetryingRequest.ResultListener<Reply> received) {
         plan.add(new QueuedCommit(commit, node, timeout, isWanted, received));
         sendWaiting();
     }

@@ -106,7 +106,11 @@ final class HeldBranches {
         return held;
     }
 
-    private void enter(HeldBranch held, SimulatedService.Task task, Conversation.Call call, Consumer<SimulatedService.TaskResult> reply) {
+    private void enter(
+            HeldBranch held,
+            SimulatedService.Task task,
+            Conversation.Call call,
+            Consumer<SimulatedService.TaskResult> reply) {
         boolean repeats = context.is(Mutation.EXECUTES_DUPLICATE_CALL);
         Conversation.Call known =
                 repeats ? new Conversation.Call(task.branch().child(REPEATED + held.work.calls.size())) : call;
@@ -131,7 +135,11 @@ final class HeldBranches {
     }
 
     private void update(
-            HeldBranch held, SimulatedService.Task task, Conversation.Call call, int attempts, Consumer<SimulatedService.TaskResult> reply) {
+            HeldBranch held,
+            SimulatedService.Task task,
+            Conversation.Call call,
+            int attempts,
+            Consumer<SimulatedService.TaskResult> reply) {
         if (context.faults.breaksStatement()) {
             // The connection breaks between two calls: the database rolls back, and the next statement detects that.
             service.database.disconnect(held.work);
@@ -140,8 +148,9 @@ final class HeldBranches {
         if (context.is(Mutation.CONTINUES_ON_A_NEW_CONNECTION) && !finished && !held.work.isConnected()) {
             held.work = service.database.begin(held.key);
         }
-        PostgresModel.SqlResult result =
-                finished ? PostgresModel.SqlResult.UNKNOWN : service.database.update(held.work, task.account(), task.delta());
+        PostgresModel.SqlResult result = finished
+                ? PostgresModel.SqlResult.UNKNOWN
+                : service.database.update(held.work, task.account(), task.delta());
         if (result == PostgresModel.SqlResult.LOCK_NOT_AVAILABLE && attempts > 0) {
             instance.after(60, () -> update(held, task, call, attempts - 1, reply));
             return;
@@ -196,7 +205,8 @@ final class HeldBranches {
         } else if (order == Order.PREPARE) {
             prepare(held, voted);
         } else {
-            if (!context.is(Mutation.LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED) && held.conversation.end("it is decided")) {
+            if (!context.is(Mutation.LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED)
+                    && held.conversation.end("it is decided")) {
                 context.cover(CoverageGoal.HELD_ENDED_BY_AN_ABORT);
                 service.database.rollBack(held.work);
             }

@@ -83,7 +83,8 @@ final class Ledger {
                 Posting place = new Posting(database.number, account, 0);
                 long booked = committed.stream()
                         .map(this::posting)
-                        .filter(posting -> posting.database() == place.database() && posting.account() == place.account())
+                        .filter(posting ->
+                                posting.database() == place.database() && posting.account() == place.account())
                         .mapToLong(Posting::amount)
                         .sum();
                 require(

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.coordinator.transaction.LockMutant;
 import dev.concordat.coordinator.transaction.Mutant;
+import dev.concordat.coordinator.transaction.StateMachineVariant;
 import org.jspecify.annotations.Nullable;
 
 /** Deliberate bugs in the log, a node, a participant or a caller. The simulation must detect each of them. */

@@ -77,13 +77,19 @@ final class Network {
 
     /** Makes a call over the network. The caller receives exactly one result. */
     <T> void call(
-            int from, int to, BooleanSupplier isUp, long timeout, Consumer<Consumer<T>> server, CallListener<T> caller) {
+            int from,
+            int to,
+            BooleanSupplier isUp,
+            long timeout,
+            Consumer<Consumer<T>> server,
+            CallListener<T> caller) {
         context.checks.callRate().recordCall(context.eventQueue.now());
         if (context.oneIn(4) && isUnreachable(from, to)) {
             // There is no pooled connection and none can be opened, so the request is never sent.
             context.cover(CoverageGoal.NO_CONNECTION);
             context.eventQueue.after(
-                    Math.min(timeout, CONNECT_TIMEOUT), timeout <= CONNECT_TIMEOUT ? caller::onTimeout : caller::onRefused);
+                    Math.min(timeout, CONNECT_TIMEOUT),
+                    timeout <= CONNECT_TIMEOUT ? caller::onTimeout : caller::onRefused);
             return;
         }
         boolean[] done = new boolean[1];

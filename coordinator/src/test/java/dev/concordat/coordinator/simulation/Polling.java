@@ -59,7 +59,8 @@ final class Polling {
 
     /** Two nodes may believe that they lead; either can be chosen. */
     private @Nullable SimulatedNode anyLeader() {
-        List<SimulatedNode> ready = Arrays.stream(context.nodes).filter(SimulatedNode::isReady).toList();
+        List<SimulatedNode> ready =
+                Arrays.stream(context.nodes).filter(SimulatedNode::isReady).toList();
         return ready.isEmpty() ? null : ready.get(context.random.nextInt(ready.size()));
     }
 
@@ -104,7 +105,12 @@ final class Polling {
         }
     }
 
-    private void deliver(SimulatedNode leader, SimulatedService.Instance to, PollOrder order, long limit, Consumer<CallResult> callback) {
+    private void deliver(
+            SimulatedNode leader,
+            SimulatedService.Instance to,
+            PollOrder order,
+            long limit,
+            Consumer<CallResult> callback) {
         SteppedChannel channel = channel(leader, to);
         channel.deliver(order, Duration.ofMillis(limit), callback);
         if (to.isUp()) {
@@ -174,7 +180,9 @@ final class Polling {
             channel.poll(request, response -> {
                 if (instance.isUp()) {
                     context.network.send(
-                            leader.number, instance.place(), () -> receive(request.slot(), ownGeneration, response.order()));
+                            leader.number,
+                            instance.place(),
+                            () -> receive(request.slot(), ownGeneration, response.order()));
                 } else {
                     channel.disconnected(
                             response.order() == null ? null : response.order().id());

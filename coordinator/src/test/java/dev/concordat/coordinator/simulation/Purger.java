@@ -118,7 +118,8 @@ final class Purger {
     private void delete(List<BranchKey> keys, List<PurgeRule.Row> read) {
         for (PurgeRule.Row row : read) {
             if (keys.contains(row.key()) && isActive() && service.database.purge(row.key(), rule.retention())) {
-                context.cover(row.kind() == FenceKind.WORK ? CoverageGoal.WORK_ROW_PURGED : CoverageGoal.TOMBSTONE_PURGED);
+                context.cover(
+                        row.kind() == FenceKind.WORK ? CoverageGoal.WORK_ROW_PURGED : CoverageGoal.TOMBSTONE_PURGED);
                 SimulatedService.Task request = requests.remove(row.key());
                 if (request != null) {
                     SimulatedService.Instance target = service.anyInstance();

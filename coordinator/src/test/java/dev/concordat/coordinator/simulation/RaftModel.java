@@ -80,7 +80,9 @@ final class RaftModel {
             electAnyone();
         }
         context.eventQueue.after(
-                context.checks.isDraining() ? 16 * TICK : context.faults.healed() && leader != NO_LEADER ? 4 * TICK : TICK,
+                context.checks.isDraining()
+                        ? 16 * TICK
+                        : context.faults.healed() && leader != NO_LEADER ? 4 * TICK : TICK,
                 this::tick);
     }
 

@@ -46,7 +46,8 @@ final class RetryingRequest<T> {
         }
 
         private static DecisionResponse parse(ServedResponse served) {
-            return new DecisionResponse(served.status(), served.type(), served.phase(), served.reason(), served.detail());
+            return new DecisionResponse(
+                    served.status(), served.type(), served.phase(), served.reason(), served.detail());
         }
     }
 
@@ -90,14 +91,25 @@ final class RetryingRequest<T> {
                 callback);
     }
 
-    RetryingRequest(SimulationContext context, SimulatedClient client, BooleanSupplier isAlive, Transport<T> transport, long budget, Consumer<Result<T>> callback) {
+    RetryingRequest(
+            SimulationContext context,
+            SimulatedClient client,
+            BooleanSupplier isAlive,
+            Transport<T> transport,
+            long budget,
+            Consumer<Result<T>> callback) {
         this.context = context;
         this.isAlive = isAlive;
         this.transport = transport;
         this.callback = callback;
         this.end = context.eventQueue.now() + budget;
         this.plan = new RequestPlan(
-                SimulatedClient.TIMEOUTS, client.hedges, context.random, client::prefer, client.preferred(), end * 1_000_000);
+                SimulatedClient.TIMEOUTS,
+                client.hedges,
+                context.random,
+                client::prefer,
+                client.preferred(),
+                end * 1_000_000);
     }
 
     void start() {
@@ -126,8 +138,10 @@ final class RetryingRequest<T> {
             schedule(millis, () -> runStep(plan.onBackoffElapsed(context.eventQueue.nanos()), null));
         } else if (step instanceof Step.Done ending) {
             done = true;
-            SafetyChecks.require(context.eventQueue.now() <= end + LONGEST_OVERRUN, () -> "a request took longer than its budget");
-            callback.accept(new Result<>(ending.result(), ending.result() instanceof RequestResult.Responded ? received : null));
+            SafetyChecks.require(
+                    context.eventQueue.now() <= end + LONGEST_OVERRUN, () -> "a request took longer than its budget");
+            callback.accept(new Result<>(
+                    ending.result(), ending.result() instanceof RequestResult.Responded ? received : null));
         }
     }
 
@@ -151,9 +165,10 @@ final class RetryingRequest<T> {
         if (done || !isAlive.getAsBoolean()) {
             return;
         }
-        RequestResult reported = reply instanceof RequestResult.Lost && context.is(Mutation.TREATS_LOST_COMMIT_AS_UNDECIDED)
-                ? new RequestResult.NotDelivered("lost")
-                : reply;
+        RequestResult reported =
+                reply instanceof RequestResult.Lost && context.is(Mutation.TREATS_LOST_COMMIT_AS_UNDECIDED)
+                        ? new RequestResult.NotDelivered("lost")
+                        : reply;
         Step step = plan.onResult(node, reported, context.eventQueue.nanos());
         runStep(context.is(Mutation.TREATS_LATER_REFUSAL_AS_CERTAIN) ? skipBackOff(step, reply) : step, response);
     }

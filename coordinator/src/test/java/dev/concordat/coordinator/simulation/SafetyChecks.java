@@ -19,11 +19,11 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.ModelParticipants;
 import dev.concordat.coordinator.transaction.ModelParticipants.ActualState;
 import dev.concordat.coordinator.transaction.Oracle;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.StepChecks;
 import dev.concordat.coordinator.transaction.Transition;
-import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.FenceKind;
@@ -128,7 +128,8 @@ final class SafetyChecks {
             locks.check(before, command, step);
             before.locks().locks().forEach(lock -> writesAreVisibleToTheNextHolder(lock, step.state()));
         }
-        if (command instanceof Command.InquireExpired inquiry && step.reply() instanceof Reply.InquiryOutcome inquiryOutcome) {
+        if (command instanceof Command.InquireExpired inquiry
+                && step.reply() instanceof Reply.InquiryOutcome inquiryOutcome) {
             oracle.onInquiryResponse(inquiry.id(), inquiry.branch(), inquiryOutcome.outcome());
         } else if (command instanceof Command.OfTransaction of) {
             oracle.replied(of, step.reply());
@@ -189,7 +190,8 @@ final class SafetyChecks {
                     holder.id(),
                     decided.isResolvedByOperator()
                             || decided.branches().all().stream()
-                                    .noneMatch(branch -> real.stateOf(holder.id(), branch.id()) == ActualState.PREPARED),
+                                    .noneMatch(
+                                            branch -> real.stateOf(holder.id(), branch.id()) == ActualState.PREPARED),
                     () -> "S26: passed on while a write of its holder is not visible: " + lock);
         }
     }
@@ -302,7 +304,8 @@ final class SafetyChecks {
                 id,
                 decided != null && decided.decision() == delivery.decision(),
                 () -> "S13: sent without its decision committed: " + delivery);
-        int attempts = callRate.recordDelivery(node.name(), new BranchKey(id, delivery.branch()), context.eventQueue.now());
+        int attempts =
+                callRate.recordDelivery(node.name(), new BranchKey(id, delivery.branch()), context.eventQueue.now());
         require(
                 id,
                 attempts <= MAX_ATTEMPTS_PER_SECOND,
@@ -361,8 +364,8 @@ final class SafetyChecks {
         }
         // A transaction that has committed everywhere may be forgotten. A late inquiry then receives an abort, with
         // nothing left to roll back.
-        boolean done =
-                real.stateOf(id, branch) == ActualState.COMMITTED && context.raft.frontier().isForgotten(id);
+        boolean done = real.stateOf(id, branch) == ActualState.COMMITTED
+                && context.raft.frontier().isForgotten(id);
         return done
                 || decided.decision() == Decision.ABORT
                 || decided.branches().find(branch) == null;
@@ -401,7 +404,10 @@ final class SafetyChecks {
                 effects.merge(key, 1, Integer::sum) == 1,
                 () -> "S12: two effects of one branch: " + key);
         ActualState before = real.stateOf(key.transaction(), key.branch());
-        require(key.transaction(), before == ActualState.PREPARED, () -> "S8: committed while it was " + before + ": " + key);
+        require(
+                key.transaction(),
+                before == ActualState.PREPARED,
+                () -> "S8: committed while it was " + before + ": " + key);
         ledger.committed(key);
         setState(key, ActualState.COMMITTED);
     }
@@ -643,8 +649,8 @@ final class SafetyChecks {
     void onOutcomeReported(TransactionId id, ReportedOutcome outcome, List<BranchId> given) {
         context.log(id, () -> "the caller is told " + outcome);
         context.trace.mark(outcome.name().hashCode());
-        boolean nothingToContradict =
-                outcome == ReportedOutcome.COMMITTED && given.stream().allMatch(branch -> real.stateOf(id, branch) == ActualState.READ_ONLY);
+        boolean nothingToContradict = outcome == ReportedOutcome.COMMITTED
+                && given.stream().allMatch(branch -> real.stateOf(id, branch) == ActualState.READ_ONLY);
         if (nothingToContradict) {
             // This commit has no entry (protocol.md: What one transaction costs), so a later abort reverts nothing.
             context.cover(CoverageGoal.COMMIT_REPORTED);
@@ -653,7 +659,10 @@ final class SafetyChecks {
         ReportedOutcome before = reported.put(id, outcome);
         require(
                 id,
-                before == null || before == ReportedOutcome.UNKNOWN || before == outcome || outcome == ReportedOutcome.UNKNOWN,
+                before == null
+                        || before == ReportedOutcome.UNKNOWN
+                        || before == outcome
+                        || outcome == ReportedOutcome.UNKNOWN,
                 () -> "S15: told " + before + ", then " + outcome + ": " + id);
         if (outcome == ReportedOutcome.UNKNOWN && before != null) {
             reported.put(id, before);
@@ -661,7 +670,9 @@ final class SafetyChecks {
         context.cover(
                 outcome == ReportedOutcome.COMMITTED
                         ? CoverageGoal.COMMIT_REPORTED
-                        : outcome == ReportedOutcome.ABORTED ? CoverageGoal.ABORT_REPORTED : CoverageGoal.UNKNOWN_REPORTED);
+                        : outcome == ReportedOutcome.ABORTED
+                                ? CoverageGoal.ABORT_REPORTED
+                                : CoverageGoal.UNKNOWN_REPORTED);
         check(id, given);
         Decided decided = oracle.decision(id);
         if (outcome != ReportedOutcome.UNKNOWN && decided != null) {
@@ -759,7 +770,9 @@ final class SafetyChecks {
     List<BranchKey> inDoubt() {
         List<BranchKey> keys = new ArrayList<>();
         for (SimulatedService service : context.allServices()) {
-            service.database.inDoubt().forEach(branch -> keys.add(SimulatedService.seenAs(service.number, branch.work().key)));
+            service.database
+                    .inDoubt()
+                    .forEach(branch -> keys.add(SimulatedService.seenAs(service.number, branch.work().key)));
         }
         return keys;
     }

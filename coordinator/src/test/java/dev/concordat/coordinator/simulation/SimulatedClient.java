@@ -48,11 +48,16 @@ final class SimulatedClient {
 
     /** Returns the transport for a commit that shares its request with other waiting commits. */
     RetryingRequest.Transport<Reply> groupedTransport(CommitGroups.Commit commit) {
-        return (node, timeout, isWanted, received) -> groups[node.number].submit(commit, node, timeout, isWanted, received);
+        return (node, timeout, isWanted, received) ->
+                groups[node.number].submit(commit, node, timeout, isWanted, received);
     }
 
     /** Sends one request to one node and reports the result. */
-    <T> void send(SimulatedNode node, long timeout, RetryingRequest.Request<T> request, RetryingRequest.ResultListener<T> received) {
+    <T> void send(
+            SimulatedNode node,
+            long timeout,
+            RetryingRequest.Request<T> request,
+            RetryingRequest.ResultListener<T> received) {
         context.network.call(
                 place,
                 node.number,

@@ -3,12 +3,12 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.StateMachineVariant;
 import dev.concordat.coordinator.transaction.Transition;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.request.CommitReply;
@@ -102,7 +102,8 @@ final class SimulatedCluster {
     }
 
     private Reply apply(Command command) {
-        Transition transition = StateMachineVariant.PRODUCTION.apply(state, command, new LogTime(SimulationContext.START + context.eventQueue.now()));
+        Transition transition = StateMachineVariant.PRODUCTION.apply(
+                state, command, new LogTime(SimulationContext.START + context.eventQueue.now()));
         state = transition.state();
         for (Effect effect : transition.effects()) {
             if (effect instanceof Effect.Deliver deliver) {

@@ -242,7 +242,8 @@ final class SimulatedInitiator {
         }
     }
 
-    private void onCallCompleted(int service, BranchId branch, ParticipantName participant, SimulatedService.TaskResult taskResult) {
+    private void onCallCompleted(
+            int service, BranchId branch, ParticipantName participant, SimulatedService.TaskResult taskResult) {
         if (!alive) {
             return;
         }
@@ -295,7 +296,12 @@ final class SimulatedInitiator {
     }
 
     private void heldSend(
-            int service, BranchId branch, int row, long delta, long timeout, Consumer<SimulatedService.@Nullable TaskResult> callback) {
+            int service,
+            BranchId branch,
+            int row,
+            long delta,
+            long timeout,
+            Consumer<SimulatedService.@Nullable TaskResult> callback) {
         SimulatedService target = context.services[service];
         SimulatedService.Instance before = heldAt[service];
         SimulatedService.Instance instance = before == null || context.oneIn(8) ? target.anyInstance() : before;
@@ -330,15 +336,16 @@ final class SimulatedInitiator {
                 });
     }
 
-    private void onHeldResponse(int step, int service, BranchId branch, SimulatedService.@Nullable TaskResult response) {
+    private void onHeldResponse(
+            int step, int service, BranchId branch, SimulatedService.@Nullable TaskResult response) {
         if (!alive) {
             return;
         }
         HeldBranches.Item item = response == null ? null : response.item();
         works &= item != null;
         BranchId named = item == null ? branch : item.branch();
-        BranchSpec spec =
-                new BranchSpec(named, context.services[service].name, null, null, item == null ? null : item.instance());
+        BranchSpec spec = new BranchSpec(
+                named, context.services[service].name, null, null, item == null ? null : item.instance());
         if (!given.contains(named)) {
             given.add(named);
         }
@@ -412,7 +419,8 @@ final class SimulatedInitiator {
         if (context.groups) {
             // Aligns the callers' completion times, so that their commits coincide.
             context.eventQueue.after(
-                    MEETING - context.eventQueue.now() % MEETING, () -> runStep(CompletionPlan.of(registry.completionIntent())));
+                    MEETING - context.eventQueue.now() % MEETING,
+                    () -> runStep(CompletionPlan.of(registry.completionIntent())));
         } else {
             runStep(CompletionPlan.of(registry.completionIntent()));
         }
@@ -422,7 +430,9 @@ final class SimulatedInitiator {
     private void runStep(CompletionPlan.Step step) {
         switch (step) {
             case CompletionPlan.Step.Commit commit ->
-                commit(specs(commit.branches()), reply -> runStep(CompletionPlan.afterCommit(commit.branches(), reply)));
+                commit(
+                        specs(commit.branches()),
+                        reply -> runStep(CompletionPlan.afterCommit(commit.branches(), reply)));
             case CompletionPlan.Step.Abort abort -> abort(abort.abort());
             case CompletionPlan.Step.CleanUp ignored ->
                 throw new IllegalStateException("calls get lost here, but none fails and leaves something behind");
@@ -439,13 +449,24 @@ final class SimulatedInitiator {
     }
 
     /** Commits in a group if the process groups commits and no vote is missing. */
-    private RetryingRequest<Reply> commitBy(SimulatedClient sender, List<BranchSpec> branches, Consumer<RetryingRequest.Result<Reply>> callback) {
+    private RetryingRequest<Reply> commitBy(
+            SimulatedClient sender, List<BranchSpec> branches, Consumer<RetryingRequest.Result<Reply>> callback) {
         if (context.groups && !isBegun() && branches.stream().allMatch(branch -> branch.vote() != null)) {
             return new RetryingRequest<>(
-                    context, sender, this::isAlive, sender.groupedTransport(new CommitGroups.Commit(id, branches)), budget, callback);
+                    context,
+                    sender,
+                    this::isAlive,
+                    sender.groupedTransport(new CommitGroups.Commit(id, branches)),
+                    budget,
+                    callback);
         }
         return new RetryingRequest<>(
-                context, sender, this::isAlive, (node, reply) -> node.commit(id, branches, VOTING, reply), budget, callback);
+                context,
+                sender,
+                this::isAlive,
+                (node, reply) -> node.commit(id, branches, VOTING, reply),
+                budget,
+                callback);
     }
 
     private CommitReply mutate(RetryingRequest.Result<Reply> result) {
@@ -518,7 +539,8 @@ final class SimulatedInitiator {
         if (context.oneIn(6) && context.eventQueue.now() < BEFORE_FORGETTING) {
             // The transaction is certainly forgotten by then, unless an operator resolved it.
             context.eventQueue.after(
-                    AFTER_FORGETTING - context.eventQueue.now() + context.between(0, 30_000), () -> repeatRequest(outcome));
+                    AFTER_FORGETTING - context.eventQueue.now() + context.between(0, 30_000),
+                    () -> repeatRequest(outcome));
         }
     }
 
@@ -553,7 +575,8 @@ final class SimulatedInitiator {
     private void repeatRequest(SafetyChecks.ReportedOutcome before) {
         if (before == SafetyChecks.ReportedOutcome.COMMITTED && context.oneIn(4)) {
             repeat(this::abortBy);
-        } else if (before == SafetyChecks.ReportedOutcome.ABORTED && !(requestsCommit && knowsOfAnAbort && context.random.nextBoolean())) {
+        } else if (before == SafetyChecks.ReportedOutcome.ABORTED
+                && !(requestsCommit && knowsOfAnAbort && context.random.nextBoolean())) {
             // A transaction that was guaranteed to be undecided is never committed again.
             if (context.eventQueue.now() < BEFORE_FORGETTING || context.eventQueue.now() >= AFTER_FORGETTING) {
                 repeat(this::abortBy);
@@ -578,7 +601,12 @@ final class SimulatedInitiator {
 
     private RetryingRequest<Reply> abortBy(SimulatedClient sender) {
         return new RetryingRequest<>(
-                context, sender, this::isAlive, (node, reply) -> node.abort(id, List.of(), reply), budget, this::repeated);
+                context,
+                sender,
+                this::isAlive,
+                (node, reply) -> node.abort(id, List.of(), reply),
+                budget,
+                this::repeated);
     }
 
     /** Repeats the request from the same process, or from another process of the same service. */
@@ -611,7 +639,15 @@ final class SimulatedInitiator {
         });
     }
 
-    private void sendFromOtherClient(RetryingRequest.Request<Reply> request, Consumer<RetryingRequest.Result<Reply>> callback) {
-        new RetryingRequest<>(context, new SimulatedClient(context, Network.CALLERS), this::isAlive, request, budget, callback).start();
+    private void sendFromOtherClient(
+            RetryingRequest.Request<Reply> request, Consumer<RetryingRequest.Result<Reply>> callback) {
+        new RetryingRequest<>(
+                        context,
+                        new SimulatedClient(context, Network.CALLERS),
+                        this::isAlive,
+                        request,
+                        budget,
+                        callback)
+                .start();
     }
 }

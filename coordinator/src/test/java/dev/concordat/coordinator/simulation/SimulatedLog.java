@@ -46,7 +46,13 @@ final class SimulatedLog implements ReplicatedLog {
      *
      * @param applied the number of entries that the state contains
      */
-    SimulatedLog(SimulationContext context, SimulatedNode node, long incarnation, CoordinatorState state, long applied, LogObserver observer) {
+    SimulatedLog(
+            SimulationContext context,
+            SimulatedNode node,
+            long incarnation,
+            CoordinatorState state,
+            long applied,
+            LogObserver observer) {
         this.context = context;
         this.node = node;
         this.incarnation = incarnation;
@@ -132,8 +138,9 @@ final class SimulatedLog implements ReplicatedLog {
         if (response != null) {
             List<Reply> replies = new ArrayList<>();
             entry.commands()
-                    .forEach(command -> replies.add(
-                            context.core.apply(state, command, entry.leaderTime()).reply()));
+                    .forEach(command -> replies.add(context.core
+                            .apply(state, command, entry.leaderTime())
+                            .reply()));
             node.after(0, () -> response.complete(replies));
         }
     }
@@ -206,7 +213,8 @@ final class SimulatedLog implements ReplicatedLog {
     /** Signals that there may be entries to apply. */
     void catchUp() {
         boolean follows = node.number != context.raft.leader();
-        boolean tooLate = context.is(Mutation.FOLLOWER_NEVER_CATCHES_UP) && follows && context.raft.size() - applied > 6;
+        boolean tooLate =
+                context.is(Mutation.FOLLOWER_NEVER_CATCHES_UP) && follows && context.raft.size() - applied > 6;
         if (catchingUp || applied >= context.raft.size() || tooLate) {
             return;
         }

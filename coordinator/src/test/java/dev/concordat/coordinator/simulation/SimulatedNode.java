@@ -214,7 +214,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         if (up && !context.is(Mutation.NEVER_CHECKS_DEADLINES)) {
             current.deadlines.check();
         }
-        context.eventQueue.after(context.checks.isDraining() ? 4_000 : context.faults.healed() ? 1_000 : 400, this::checkDeadlines);
+        context.eventQueue.after(
+                context.checks.isDraining() ? 4_000 : context.faults.healed() ? 1_000 : 400, this::checkDeadlines);
     }
 
     @Override
@@ -370,7 +371,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
 
     // Incoming requests.
 
-    private <T> SteppedCoordinator.ResultHandler<T> handlerFor(Function<T, ServedResponse> served, Consumer<Response<T>> reply) {
+    private <T> SteppedCoordinator.ResultHandler<T> handlerFor(
+            Function<T, ServedResponse> served, Consumer<Response<T>> reply) {
         return new SteppedCoordinator.ResultHandler<>(
                 value -> respond(reply, new Response<>(served.apply(value), value)),
                 failure -> respond(reply, new Response<>(ServedResponse.of(failure), null)));
@@ -485,7 +487,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         SteppedCoordinator.ResultHandler<Reply> response = handlerFor(ServedResponse::of, reply);
         current.coordinator.submit(
                 new Command.Locking(request, acquire),
-                new SteppedCoordinator.ResultHandler<>(applied -> awaitLocks(request, acquire, end, response), response.failed()));
+                new SteppedCoordinator.ResultHandler<>(
+                        applied -> awaitLocks(request, acquire, end, response), response.failed()));
     }
 
     private void awaitLocks(
@@ -572,7 +575,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
     }
 
     private boolean isElsewhere(String base, Delivery delivery) {
-        return delivery.holder() != null && !base.equals(SimulatedService.urlOf(delivery.participant(), delivery.holder()));
+        return delivery.holder() != null
+                && !base.equals(SimulatedService.urlOf(delivery.participant(), delivery.holder()));
     }
 
     /**
@@ -607,8 +611,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                     branches,
                     Math.min(CALL_TIMEOUT, timeout.toMillis() + 1),
                     result -> {
-                        boolean keepsWaiting = context.is(Mutation.WAITS_FOR_DEAD_INSTANCE)
-                                && result instanceof CallResult.NotReached;
+                        boolean keepsWaiting =
+                                context.is(Mutation.WAITS_FOR_DEAD_INSTANCE) && result instanceof CallResult.NotReached;
                         callsInFlight.computeIfPresent(id, (known, calls) -> calls == 1 ? null : calls - 1);
                         watch(branches, begin, result);
                         callback.accept(keepsWaiting ? new CallResult.NoAnswer("gone") : result);

@@ -10,11 +10,11 @@ import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.PreparePlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
-import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
@@ -237,18 +237,22 @@ final class SimulatedService {
         private void register() {
             if (!context.checks.isDraining()) {
                 Command lease = new Command.Register(name, id(), url(), LEASE);
-                send((node, reply) -> node.apply(lease, reply), LEASE_BUDGET, (RetryingRequest.Result<Reply> result) -> {
-                    if (!result.hasResponse()) {
-                        after(500, this::register);
-                    }
-                });
+                send(
+                        (node, reply) -> node.apply(lease, reply),
+                        LEASE_BUDGET,
+                        (RetryingRequest.Result<Reply> result) -> {
+                            if (!result.hasResponse()) {
+                                after(500, this::register);
+                            }
+                        });
                 after(14_000, this::register);
             }
         }
 
         <T> void send(RetryingRequest.Request<T> request, long budget, Consumer<RetryingRequest.Result<T>> callback) {
             long ownIncarnation = incarnation;
-            new RetryingRequest<>(context, client, () -> up && incarnation == ownIncarnation, request, budget, callback).start();
+            new RetryingRequest<>(context, client, () -> up && incarnation == ownIncarnation, request, budget, callback)
+                    .start();
         }
 
         // Phase one.
@@ -256,7 +260,8 @@ final class SimulatedService {
         void work(Task task, Consumer<TaskResult> reply) {
             BranchKey key = new BranchKey(task.id(), task.branch());
             if (number != STRAY) {
-                context.checks.onPostingRequested(key, new Ledger.Posting(number, task.account(), task.audits() ? 0 : task.delta()));
+                context.checks.onPostingRequested(
+                        key, new Ledger.Posting(number, task.account(), task.audits() ? 0 : task.delta()));
             }
             BranchRegistry registry = BranchRegistry.ofCall(task.branch(), name);
             if (crashesAt(CrashPoint.SERVICE_BEFORE_WORK)) {
@@ -386,7 +391,11 @@ final class SimulatedService {
 
         /** Simulates the JDBC steps of the starter's {@code LocalBranch}. */
         private void vote(
-                PreparePlan plan, PreparePlan.Step step, PostgresModel.LocalTransaction work, long deadline, Consumer<Vote> done) {
+                PreparePlan plan,
+                PreparePlan.Step step,
+                PostgresModel.LocalTransaction work,
+                long deadline,
+                Consumer<Vote> done) {
             switch (step) {
                 case PreparePlan.Step.Voted voted -> {
                     voted(work.key, voted);
@@ -397,12 +406,22 @@ final class SimulatedService {
                         String there = database.find(work.key);
                         boolean exists =
                                 there != null && there.startsWith(find.gid().format());
-                        vote(plan, database.isUp() ? plan.onPreparedLookup(exists) : plan.onFailure(true), work, deadline, done);
+                        vote(
+                                plan,
+                                database.isUp() ? plan.onPreparedLookup(exists) : plan.onFailure(true),
+                                work,
+                                deadline,
+                                done);
                     });
                 case PreparePlan.Step.CheckForWrites ignored -> {
                     Duration left = Duration.ofMillis(Math.max(0, deadline - context.eventQueue.now()));
                     boolean sees = work.isConnected();
-                    vote(plan, sees ? plan.onWriteCheck(work.hasWritten(), left) : plan.onFailure(true), work, deadline, done);
+                    vote(
+                            plan,
+                            sees ? plan.onWriteCheck(work.hasWritten(), left) : plan.onFailure(true),
+                            work,
+                            deadline,
+                            done);
                 }
                 case PreparePlan.Step.CommitReadOnly ignored -> {
                     database.commit(work);
@@ -431,7 +450,8 @@ final class SimulatedService {
             }
             return switch (database.prepare(work, gid.format())) {
                 case DONE -> plan.onPrepared();
-                case UNKNOWN -> context.is(Mutation.TREATS_LOST_PREPARE_AS_DONE) ? plan.onPrepared() : plan.onFailure(true);
+                case UNKNOWN ->
+                    context.is(Mutation.TREATS_LOST_PREPARE_AS_DONE) ? plan.onPrepared() : plan.onFailure(true);
                 case FAILED_TRANSACTION, UNIQUE_VIOLATION, LOCK_NOT_AVAILABLE, NO_SLOT, UNDEFINED_OBJECT, BUSY ->
                     plan.onFailure(false);
             };
@@ -535,7 +555,8 @@ final class SimulatedService {
                     done.accept(later(order, key));
                 } else if (step instanceof PhaseTwoPlan.Step.FindPrepared) {
                     FenceKind early = context.is(Mutation.READS_FENCE_FIRST) ? database.fence(key) : null;
-                    Runnable check = () -> runStep(order, key, plan, plan.onPreparedLookup(database.find(key)), early, done);
+                    Runnable check =
+                            () -> runStep(order, key, plan, plan.onPreparedLookup(database.find(key)), early, done);
                     if (context.is(Mutation.READS_FENCE_FIRST)) {
                         after(context.between(0, 4), check);
                     } else {
@@ -588,7 +609,9 @@ final class SimulatedService {
         }
 
         private PostgresModel.SqlResult leaveTombstone(BranchKey key) {
-            return context.is(Mutation.LEAVES_NO_TOMBSTONE) ? PostgresModel.SqlResult.DONE : database.leaveTombstone(key);
+            return context.is(Mutation.LEAVES_NO_TOMBSTONE)
+                    ? PostgresModel.SqlResult.DONE
+                    : database.leaveTombstone(key);
         }
 
         private @Nullable BranchResult checked(Order order, BranchKey key, BranchAction.Result response) {
@@ -667,7 +690,11 @@ final class SimulatedService {
                     INQUIRY_BUDGET,
                     (RetryingRequest.Result<List<Outcome>> result) -> {
                         List<Outcome> outcomes = result.value();
-                        runStep(plan, outcomes == null ? plan.onNoResponse() : plan.onResponse(outcomesOf(inquiries, outcomes)));
+                        runStep(
+                                plan,
+                                outcomes == null
+                                        ? plan.onNoResponse()
+                                        : plan.onResponse(outcomesOf(inquiries, outcomes)));
                     });
         }
 

@@ -6,9 +6,9 @@ import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Policy;
+import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Resolution;
-import dev.concordat.coordinator.transaction.PropertyViolation;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.protocol.TransactionId;
@@ -184,20 +184,27 @@ final class Simulation {
     }
 
     private void send(Command command, long budget, Consumer<RetryingRequest.Result<Reply>> callback) {
-        new RetryingRequest<>(context, operators, () -> true, (node, reply) -> node.apply(command, reply), budget, callback).start();
+        new RetryingRequest<>(
+                        context, operators, () -> true, (node, reply) -> node.apply(command, reply), budget, callback)
+                .start();
     }
 
     private void plan() {
         transactions = (int) context.between(3, 8) + (context.groups ? 2 : 0);
-        SimulatedClient shared = context.oneIn(3) || context.groups ? new SimulatedClient(context, Network.CALLERS) : null;
+        SimulatedClient shared =
+                context.oneIn(3) || context.groups ? new SimulatedClient(context, Network.CALLERS) : null;
         long burst = context.groups ? context.between(100, BUSY) : 0;
         for (int i = 0; i < transactions; i++) {
             long at = context.groups ? burst + context.between(0, BURST) : context.between(100, BUSY);
-            SimulatedInitiator caller =
-                    new SimulatedInitiator(context, shared == null ? new SimulatedClient(context, Network.CALLERS) : shared, id(i, at), kind());
+            SimulatedInitiator caller = new SimulatedInitiator(
+                    context,
+                    shared == null ? new SimulatedClient(context, Network.CALLERS) : shared,
+                    id(i, at),
+                    kind());
             context.eventQueue.after(at, caller::start);
             if (context.oneIn(3)) {
-                context.eventQueue.after(at + context.between(1, context.oneIn(2) ? 400 : 4_000), caller::enlistFromElsewhere);
+                context.eventQueue.after(
+                        at + context.between(1, context.oneIn(2) ? 400 : 4_000), caller::enlistFromElsewhere);
             }
             if (context.oneIn(8)) {
                 context.eventQueue.after(at + context.between(1, 3_000), caller::abortFromElsewhere);

@@ -50,7 +50,12 @@ final class ViewTracker {
      * @return the reason why the view is wrong; null if it is correct
      */
     @Nullable
-    String ended(TransactionId id, ObservedView oldest, ServedResponse response, @Nullable Decision decision, boolean isKnown) {
+    String ended(
+            TransactionId id,
+            ObservedView oldest,
+            ServedResponse response,
+            @Nullable Decision decision,
+            boolean isKnown) {
         ObservedView observedView = seen(response, oldest);
         if (observedView == null) {
             return null;

@@ -104,7 +104,8 @@ class ReloadingSslContextTest {
         bundles.registerBundle("web", bundle(NODE, null));
 
         assertThat(ReloadingSslContext.ofServer(bundles, "web", false).get()).isNotNull();
-        assertThatThrownBy(() -> ReloadingSslContext.ofServer(bundles, "web", true)).hasMessageContaining("has no trust store");
+        assertThatThrownBy(() -> ReloadingSslContext.ofServer(bundles, "web", true))
+                .hasMessageContaining("has no trust store");
     }
 
     /** For participants that have certificates from a public CA and require no client certificate. */

@@ -96,12 +96,14 @@ class DecisionRulesTest {
 
             assertThat(new TestReplica().reject(commit(prepared("1"), readOnly("1"))))
                     .isEqualTo(conflict);
-            assertThat(new TestReplica().reject(abort(prepared("1"), unvoted("1")))).isEqualTo(conflict);
+            assertThat(new TestReplica().reject(abort(prepared("1"), unvoted("1"))))
+                    .isEqualTo(conflict);
         }
 
         @Test
         void sixtyFourBranchesAreDecidedAndOneMoreIsTooMany() {
-            assertThat(TestReplica.after(commit(manyPrepared(Limits.MAX_BRANCHES))).deliveries())
+            assertThat(TestReplica.after(commit(manyPrepared(Limits.MAX_BRANCHES)))
+                            .deliveries())
                     .hasSize(Limits.MAX_BRANCHES);
             assertThat(new TestReplica().reject(commit(manyPrepared(Limits.MAX_BRANCHES + 1))))
                     .isEqualTo(new Rejection.TooManyBranches(ID));
@@ -128,8 +130,10 @@ class DecisionRulesTest {
 
         @Test
         void anIdentifierAheadOfLogTimeByMoreThanTheLimitIsRejected() {
-            TransactionId edge = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
-            TransactionId beyond = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
+            TransactionId edge = TransactionFixtures.id(
+                    TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
+            TransactionId beyond = TransactionFixtures.id(
+                    TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
             List<BranchSpec> list = List.of(prepared("1"));
 
             assertThat(new TestReplica().apply(new Command.DecideCommit(edge, list)))
@@ -174,7 +178,8 @@ class DecisionRulesTest {
 
         @Test
         void commitAtTheDeadlineBecomesAnAbortThatIncludesItsListedBranches() {
-            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            TestReplica replica =
+                    TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
             replica.apply(commit(prepared("2")));
 
             assertThat(((Aborting) replica.transaction()).reason()).isEqualTo(AbortReason.DEADLINE_PASSED);
@@ -183,9 +188,11 @@ class DecisionRulesTest {
 
         @Test
         void lateCommitAbortsEvenIfItNamesTooManyBranchesOrContradictsThem() {
-            TestReplica tooMany = TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
+            TestReplica tooMany =
+                    TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
             tooMany.apply(commit(manyPrepared(Limits.MAX_BRANCHES)));
-            TestReplica conflict = TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
+            TestReplica conflict =
+                    TestReplica.after(begin(), enlist(prepared("a"))).advance(TransactionFixtures.TIMEOUT);
             conflict.apply(commit(readOnly("a")));
 
             assertThat(tooMany.deliveries()).containsExactly("a:abort");
@@ -195,7 +202,8 @@ class DecisionRulesTest {
         @Test
         void commitJustBeforeTheDeadlineSucceeds() {
             TestReplica replica = TestReplica.after(begin(), enlist(prepared("1")));
-            replica.advance(TransactionFixtures.TIMEOUT.minus(Duration.ofMillis(1))).apply(commit());
+            replica.advance(TransactionFixtures.TIMEOUT.minus(Duration.ofMillis(1)))
+                    .apply(commit());
 
             assertThat(replica.transaction()).isInstanceOf(Committing.class);
         }
@@ -212,7 +220,8 @@ class DecisionRulesTest {
 
         @Test
         void aClockThatJumpsBackDoesNotReviveAPassedDeadline() {
-            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            TestReplica replica =
+                    TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
             replica.setClock(LogTime.ZERO);
             replica.apply(commit());
 
@@ -279,7 +288,8 @@ class DecisionRulesTest {
 
         @Test
         void keepsTheFirstAbortReason() {
-            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
+            TestReplica replica =
+                    TestReplica.after(begin(), enlist(prepared("1"))).advance(TransactionFixtures.TIMEOUT);
             replica.apply(expire());
             replica.apply(abort());
 

@@ -56,7 +56,8 @@ class DeliveryRulesTest {
 
             replica.apply(acknowledge("1"));
 
-            assertThat(replica.branch("1").delivery()).isEqualTo(new DeliveryRecord(2, null, null, TransactionFixtures.START));
+            assertThat(replica.branch("1").delivery())
+                    .isEqualTo(new DeliveryRecord(2, null, null, TransactionFixtures.START));
         }
 
         @Test
@@ -78,7 +79,8 @@ class DeliveryRulesTest {
 
         @Test
         void retryRedeliversHazardsAndAnAcknowledgementThenFinishesThem() {
-            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("2"), hazard("1"));
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1"), prepared("2")), acknowledge("2"), hazard("1"));
             replica.apply(retry());
             assertThat(replica.effects())
                     .contains(
@@ -93,8 +95,8 @@ class DeliveryRulesTest {
 
         @Test
         void retryResetsTheBackOffOfOpenBranchesOnly() {
-            TestReplica replica =
-                    TestReplica.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("2"), failure("1"));
+            TestReplica replica = TestReplica.after(
+                    commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("2"), failure("1"));
             replica.apply(retry());
 
             assertThat(replica.branch("1").delivery().nextAttemptAt()).isNull();
@@ -141,7 +143,8 @@ class DeliveryRulesTest {
 
         @Test
         void branchThatFinishedNormallyCannotBeResolved() {
-            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("1"));
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("1"));
 
             assertThat(replica.reject(resolve("1"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("1")));
             assertThat(replica.reject(resolve("3"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("3")));
@@ -150,7 +153,8 @@ class DeliveryRulesTest {
 
         @Test
         void aLateAcknowledgementDoesNotUndoAResolution() {
-            TestReplica replica = TestReplica.after(commit(prepared("1"), prepared("2")), resolve("1"), acknowledge("1"));
+            TestReplica replica =
+                    TestReplica.after(commit(prepared("1"), prepared("2")), resolve("1"), acknowledge("1"));
 
             assertThat(replica.branch("1").state()).isEqualTo(BranchState.RESOLVED);
         }

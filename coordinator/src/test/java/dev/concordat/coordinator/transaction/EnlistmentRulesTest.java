@@ -46,7 +46,8 @@ class EnlistmentRulesTest {
 
             assertThat(replica.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9))))
                     .isEqualTo(new Reply.Accepted(replica.transaction(), false));
-            assertThat(((Active) replica.transaction()).deadline()).isEqualTo(TransactionFixtures.START.plus(TransactionFixtures.TIMEOUT));
+            assertThat(((Active) replica.transaction()).deadline())
+                    .isEqualTo(TransactionFixtures.START.plus(TransactionFixtures.TIMEOUT));
         }
 
         @Test
@@ -118,7 +119,8 @@ class EnlistmentRulesTest {
 
         @Test
         void heldBranchMayGetItsVoteLater() {
-            TestReplica replica = TestReplica.after(begin(), enlist(heldBy("i-7", null)), enlist(heldBy("i-7", Vote.PREPARED)));
+            TestReplica replica =
+                    TestReplica.after(begin(), enlist(heldBy("i-7", null)), enlist(heldBy("i-7", Vote.PREPARED)));
 
             assertThat(replica.branch("1").state()).isEqualTo(BranchState.PREPARED);
             assertThat(replica.branch("1").instance()).isEqualTo("i-7");

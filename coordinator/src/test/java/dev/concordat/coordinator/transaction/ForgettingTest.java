@@ -62,7 +62,9 @@ class ForgettingTest {
 
         @Test
         void anActiveTransactionIsRememberedUntilItIsDecided() {
-            assertThat(TestReplica.after(begin(), enlist(prepared("1"))).advance(EVER).transaction())
+            assertThat(TestReplica.after(begin(), enlist(prepared("1")))
+                            .advance(EVER)
+                            .transaction())
                     .isInstanceOf(Active.class);
         }
 
@@ -132,8 +134,10 @@ class ForgettingTest {
 
         @Test
         void anIdentifierAheadOfTimeIsKeptUntilItIsTooOldItself() {
-            TransactionId ahead = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
-            TestReplica replica = TestReplica.after(new Command.DecideAbort(ahead, AbortReason.REQUESTED, null, List.of()));
+            TransactionId ahead = TransactionFixtures.id(
+                    TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis(), 1);
+            TestReplica replica =
+                    TestReplica.after(new Command.DecideAbort(ahead, AbortReason.REQUESTED, null, List.of()));
 
             assertThat(replica.advance(RETENTION.plus(TICK)).transaction(ahead)).isInstanceOf(Aborted.class);
             assertThat(replica.advance(Limits.MAX_AHEAD).state().isForgotten(ahead))
@@ -145,7 +149,10 @@ class ForgettingTest {
             TestReplica replica = new TestReplica();
             for (int i = 0; i < 40; i++) {
                 replica.apply(new Command.DecideAbort(
-                        TransactionFixtures.id(TransactionFixtures.START.millis(), i), AbortReason.REQUESTED, null, List.of()));
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), i),
+                        AbortReason.REQUESTED,
+                        null,
+                        List.of()));
             }
             replica.advance(RETENTION.plus(TICK));
             assertThat(replica.effects()).hasSize(RetentionRules.MAX_FORGOTTEN_PER_COMMAND);
@@ -161,7 +168,10 @@ class ForgettingTest {
             TestReplica replica = TestReplica.after(abort(prepared("1"))).advance(TICK);
             for (int i = 0; i < RetentionRules.MAX_FORGOTTEN_PER_COMMAND; i++) {
                 replica.apply(new Command.DecideAbort(
-                        TransactionFixtures.id(TransactionFixtures.START.millis(), 2 + i), AbortReason.REQUESTED, null, List.of()));
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), 2 + i),
+                        AbortReason.REQUESTED,
+                        null,
+                        List.of()));
             }
 
             replica.advance(RETENTION.plus(TICK));

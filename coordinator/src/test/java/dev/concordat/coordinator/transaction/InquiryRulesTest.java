@@ -46,7 +46,8 @@ class InquiryRulesTest {
 
         @Test
         void tooOldIdentifierReturnsAbortWithoutAnEntry() {
-            TestReplica replica = new TestReplica().advance(Policy.DEFAULT.maxLifetime().plusMillis(1));
+            TestReplica replica =
+                    new TestReplica().advance(Policy.DEFAULT.maxLifetime().plusMillis(1));
 
             assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.ABORT);
             assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.ABORT));
@@ -55,7 +56,8 @@ class InquiryRulesTest {
 
         @Test
         void anIdentifierFromTheFutureIsRejectedAndNotStored() {
-            TransactionId ahead = TransactionFixtures.id(TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
+            TransactionId ahead = TransactionFixtures.id(
+                    TransactionFixtures.START.plus(Limits.MAX_AHEAD).millis() + 1, 1);
             TestReplica replica = new TestReplica();
 
             assertThat(replica.reject(new Command.InquireExpired(ahead, ONE)))
@@ -69,7 +71,8 @@ class InquiryRulesTest {
 
         @Test
         void isPendingHoweverLongTheBranchHasWaited() {
-            TestReplica replica = TestReplica.after(begin(), enlist(prepared("1"))).advance(Policy.DEFAULT.maxLifetime());
+            TestReplica replica =
+                    TestReplica.after(begin(), enlist(prepared("1"))).advance(Policy.DEFAULT.maxLifetime());
 
             assertThat(replica.apply(inquireExpired("1"))).isEqualTo(new Reply.InquiryOutcome(Outcome.PENDING));
             assertThat(replica.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.PENDING);

@@ -61,7 +61,10 @@ class LockOrderTest {
         return switch (random.nextInt(10)) {
             case 0, 1 ->
                 new Command.DecideAbort(
-                        TransactionFixtures.id(TransactionFixtures.START.millis(), step / 6), AbortReason.REQUESTED, null, List.of());
+                        TransactionFixtures.id(TransactionFixtures.START.millis(), step / 6),
+                        AbortReason.REQUESTED,
+                        null,
+                        List.of());
             case 2, 3 -> new Command.Locking(step - 1L - random.nextInt(20), new LockOperation.StopWaiting());
             default ->
                 new Command.Locking(
@@ -107,7 +110,8 @@ class LockOrderTest {
                     if (table.find(name) == null) {
                         LockCounters counters = table.counters().next(LogTime.ZERO);
                         table = table.with(counters)
-                                .with(new Lock(name, waiter.holder(), counters.lastToken(), TransactionFixtures.START, null));
+                                .with(new Lock(
+                                        name, waiter.holder(), counters.lastToken(), TransactionFixtures.START, null));
                     }
                 }
                 return granted(table);

@@ -105,8 +105,9 @@ class LockRulesTest {
         take(C, "timed", MINUTE);
         lock(3, A);
 
-        LockTable restored =
-                replica.state().restoredFromBackup(TransactionFixtures.START.plus(MINUTE)).locks();
+        LockTable restored = replica.state()
+                .restoredFromBackup(TransactionFixtures.START.plus(MINUTE))
+                .locks();
 
         assertThat(restored.locks()).extracting(Lock::name).containsExactly(A);
         assertThat(restored.waiters()).isEmpty();
@@ -134,7 +135,9 @@ class LockRulesTest {
 
         replica.apply(TransactionFixtures.acknowledge("1"));
         assertThat(replica.state().locks().isIdle()).isTrue();
-        assertThat(replica.advance(TransactionFixtures.RETENTION.multipliedBy(2)).state().isForgotten(id(1)))
+        assertThat(replica.advance(TransactionFixtures.RETENTION.multipliedBy(2))
+                        .state()
+                        .isForgotten(id(1)))
                 .isTrue();
     }
 

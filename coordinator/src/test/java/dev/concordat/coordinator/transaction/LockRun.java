@@ -89,7 +89,9 @@ final class LockRun {
                                 .orElse(0),
                         new LockOperation.StopWaiting());
             case 8 -> new Command.DecideCommit(transaction(), List.of(TransactionFixtures.prepared("1")));
-            case 9 -> new Command.DecideAbort(transaction(), AbortReason.DEADLOCK, null, List.of(TransactionFixtures.prepared("1")));
+            case 9 ->
+                new Command.DecideAbort(
+                        transaction(), AbortReason.DEADLOCK, null, List.of(TransactionFixtures.prepared("1")));
             case 10 -> new Command.AbortIfExpired(transaction());
             default -> new Command.Acknowledge(transaction(), new BranchId("1"));
         };

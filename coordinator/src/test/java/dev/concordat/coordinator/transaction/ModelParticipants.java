@@ -48,7 +48,10 @@ public final class ModelParticipants {
     Vote vote(TransactionId id, BranchId branch, SplittableRandom random) {
         if (stateOf(id, branch) == ActualState.IDLE) {
             int luck = random.nextInt(20);
-            setState(id, branch, luck < 16 ? ActualState.PREPARED : luck < 19 ? ActualState.READ_ONLY : ActualState.ABORTED);
+            setState(
+                    id,
+                    branch,
+                    luck < 16 ? ActualState.PREPARED : luck < 19 ? ActualState.READ_ONLY : ActualState.ABORTED);
         }
         return switch (stateOf(id, branch)) {
             case READ_ONLY -> Vote.READ_ONLY;

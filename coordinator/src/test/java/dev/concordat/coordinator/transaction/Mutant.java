@@ -41,14 +41,17 @@ public enum Mutant implements StateMachineVariant {
         public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
             boolean repeated =
                     command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Undelivered;
-            return super.apply(repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
+            return super.apply(
+                    repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
         }
     },
     ABORTS_AFTER_THE_LAST_ACKNOWLEDGEMENT {
         @Override
         public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
-            boolean repeated = command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Committed;
-            return super.apply(repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
+            boolean repeated =
+                    command instanceof Command.DecideAbort abort && state.find(abort.id()) instanceof Committed;
+            return super.apply(
+                    repeated ? without(state, ((Command.DecideAbort) command).id()) : state, command, timestamp);
         }
     },
     COMMITS_WITHOUT_ALL_VOTES {
@@ -198,7 +201,8 @@ public enum Mutant implements StateMachineVariant {
                     && accepted.changed()
                     && accepted.transaction() instanceof Aborting aborting
                     && step.state().find(aborting.id()) != null) {
-                Branches reported = aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
+                Branches reported =
+                        aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
                 return new Transition(
                         with(step.state(), aborting.with(reported, aborting.timeline(), aborting.decidedAt())),
                         step.reply(),
@@ -360,8 +364,8 @@ public enum Mutant implements StateMachineVariant {
         }
         List<Summary> summaries = table.summaries().blocks().stream()
                 .flatMap(block -> block.all().stream())
-                .map(existing ->
-                        new Summary(existing.packed(), existing.decidedAt(), existing.completedAt(), as.apply(existing.outline())))
+                .map(existing -> new Summary(
+                        existing.packed(), existing.decidedAt(), existing.completedAt(), as.apply(existing.outline())))
                 .toList();
         TransactionTable broken = new TransactionTable(
                 table.byId(),

@@ -69,24 +69,29 @@ class OwnersTest {
 
     @Test
     void operatorsDeadlinesAndInquiriesBypassOwnership() {
-        assertThat(TestReplica.after(by("alice", begin()), abort()).transaction()).isInstanceOf(Aborted.class);
+        assertThat(TestReplica.after(by("alice", begin()), abort()).transaction())
+                .isInstanceOf(Aborted.class);
         TestReplica late = TestReplica.after(by("alice", begin())).advance(TransactionFixtures.TIMEOUT);
         late.apply(TransactionFixtures.expire());
         assertThat(late.transaction()).isInstanceOf(Aborted.class);
 
-        TestReplica requested = TestReplica.after(TransactionFixtures.inquireExpired("1"), by("alice", commit(prepared("1"))));
+        TestReplica requested =
+                TestReplica.after(TransactionFixtures.inquireExpired("1"), by("alice", commit(prepared("1"))));
         assertThat(requested.transaction()).isInstanceOf(Aborted.class);
     }
 
     @Test
     void theOwnerStaysThroughEveryPhaseAndARestore() {
-        TestReplica replica = TestReplica.after(by("alice", begin()), by("alice", commit(prepared("1"))), acknowledge("1"));
+        TestReplica replica =
+                TestReplica.after(by("alice", begin()), by("alice", commit(prepared("1"))), acknowledge("1"));
         assertThat(replica.transaction()).isInstanceOf(Committed.class);
 
         CoordinatorState restored = replica.state().restoredFromBackup(TransactionFixtures.START);
-        assertThat(Protocol.apply(restored, by("bob", commit()), TransactionFixtures.START).reply())
+        assertThat(Protocol.apply(restored, by("bob", commit()), TransactionFixtures.START)
+                        .reply())
                 .isEqualTo(new Reply.Rejected(NOT_OWNER));
-        assertThat(Protocol.apply(restored, by("alice", commit()), TransactionFixtures.START).reply())
+        assertThat(Protocol.apply(restored, by("alice", commit()), TransactionFixtures.START)
+                        .reply())
                 .isInstanceOf(Reply.Accepted.class);
     }
 
@@ -132,7 +137,8 @@ class OwnersTest {
         }
 
         private static Effect recorded(String action, @Nullable String reason) {
-            return new Effect.OperatorActed(TransactionFixtures.START, new Command.RecordAction("alice", action, ID.value(), reason));
+            return new Effect.OperatorActed(
+                    TransactionFixtures.START, new Command.RecordAction("alice", action, ID.value(), reason));
         }
 
         @Test

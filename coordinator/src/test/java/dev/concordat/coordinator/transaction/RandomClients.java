@@ -114,7 +114,9 @@ final class RandomClients {
 
     private Resolution found() {
         return new Resolution(
-                random.nextBoolean() ? Resolution.VerifiedOutcome.COMMITTED : Resolution.VerifiedOutcome.ABORTED, "gone", "alice");
+                random.nextBoolean() ? Resolution.VerifiedOutcome.COMMITTED : Resolution.VerifiedOutcome.ABORTED,
+                "gone",
+                "alice");
     }
 
     private Command policy() {

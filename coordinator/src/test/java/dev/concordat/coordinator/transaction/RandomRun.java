@@ -152,7 +152,8 @@ final class RandomRun {
                 case Effect.OperatorActed ignored -> {}
             }
         }
-        if (command instanceof Command.InquireExpired inquiry && step.reply() instanceof Reply.InquiryOutcome inquiryOutcome) {
+        if (command instanceof Command.InquireExpired inquiry
+                && step.reply() instanceof Reply.InquiryOutcome inquiryOutcome) {
             onOutcome(inquiry.id(), inquiry.branch(), inquiryOutcome.outcome());
         } else if (command instanceof Command.OfTransaction about) {
             oracle.replied(about, step.reply());

@@ -70,7 +70,8 @@ class ReachabilityRulesTest {
 
     @Test
     void deregistrationClearsAnOutage() {
-        TestReplica replica = TestReplica.after(register("a"), report("connection refused"), new Command.Deregister(BANK, "a"));
+        TestReplica replica =
+                TestReplica.after(register("a"), report("connection refused"), new Command.Deregister(BANK, "a"));
 
         assertThat(replica.state().directory().outages()).isEmpty();
     }
@@ -81,7 +82,8 @@ class ReachabilityRulesTest {
      */
     @Test
     void deregisteredParticipantIsNotMarkedUnreachable() {
-        TestReplica replica = TestReplica.after(register("a"), new Command.Deregister(BANK, "a"), report("connection refused"));
+        TestReplica replica =
+                TestReplica.after(register("a"), new Command.Deregister(BANK, "a"), report("connection refused"));
 
         assertThat(replica.state().directory().outages()).isEmpty();
         assertThat(replica.effects()).isEmpty();

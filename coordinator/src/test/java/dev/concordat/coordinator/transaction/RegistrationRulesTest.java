@@ -55,8 +55,8 @@ class RegistrationRulesTest {
 
     @Test
     void leavingRemovesTheInstanceAndTheEmptyParticipant() {
-        TestReplica replica =
-                TestReplica.after(register("a", URL), new Command.Deregister(BANK, "b"), new Command.Deregister(BANK, "a"));
+        TestReplica replica = TestReplica.after(
+                register("a", URL), new Command.Deregister(BANK, "b"), new Command.Deregister(BANK, "a"));
 
         assertThat(replica.state().directory().instances()).isEmpty();
     }

@@ -42,14 +42,16 @@ final class StateTableCases {
         states.put("Active, late", passed(active, TransactionFixtures.TIMEOUT));
         states.put(
                 "Committing",
-                TestReplica.after(by("alice", commit(prepared("1"), prepared("2")))).state());
+                TestReplica.after(by("alice", commit(prepared("1"), prepared("2"))))
+                        .state());
         states.put(
                 "Committed",
                 TestReplica.after(by("alice", commit(prepared("1"), prepared("2"))), acknowledge("1"), acknowledge("2"))
                         .state());
         states.put(
                 "Aborting",
-                TestReplica.after(by("alice", abort(prepared("1"), prepared("2")))).state());
+                TestReplica.after(by("alice", abort(prepared("1"), prepared("2"))))
+                        .state());
         states.put(
                 "Aborted",
                 TestReplica.after(by("alice", abort(prepared("1"), prepared("2"))), acknowledge("1"), acknowledge("2"))

@@ -56,8 +56,9 @@ class StateTableTest {
 
     @Test
     void everyKindOfCommandAndEveryPhaseIsInTheTable() {
-        Set<Class<?>> commands =
-                StateTableCases.commands().values().stream().map(Object::getClass).collect(Collectors.toSet());
+        Set<Class<?>> commands = StateTableCases.commands().values().stream()
+                .map(Object::getClass)
+                .collect(Collectors.toSet());
         Set<Class<?>> phases = StateTableCases.states().values().stream()
                 .flatMap(state -> state.table().byId().values().stream())
                 .map(Object::getClass)
@@ -98,7 +99,8 @@ class StateTableTest {
         List<Command> extreme = new ArrayList<>();
         ParticipantName bank = new ParticipantName("bank");
         BranchId branch = new BranchId("1");
-        for (TransactionId id : List.of(TransactionFixtures.ID, TransactionFixtures.id(0, 1), TransactionFixtures.id((1L << 48) - 1, 1))) {
+        for (TransactionId id : List.of(
+                TransactionFixtures.ID, TransactionFixtures.id(0, 1), TransactionFixtures.id((1L << 48) - 1, 1))) {
             for (Duration duration : List.of(SHORTEST, Duration.ZERO, LONGEST)) {
                 extreme.add(new Command.Begin(id, null, duration));
                 extreme.add(new Command.Register(bank, "b", "", duration));
@@ -106,7 +108,8 @@ class StateTableTest {
             extreme.add(new Command.Enlist(id, TransactionFixtures.refused("7")));
             extreme.add(new Command.DecideCommit(id, List.of(TransactionFixtures.manyPrepared(200))));
             extreme.add(new Command.DecideCommit(id, List.of()));
-            extreme.add(new Command.DecideAbort(id, AbortReason.REQUESTED, "", List.of(TransactionFixtures.manyPrepared(200))));
+            extreme.add(new Command.DecideAbort(
+                    id, AbortReason.REQUESTED, "", List.of(TransactionFixtures.manyPrepared(200))));
             extreme.add(new Command.DecideCommit(id, List.of(TransactionFixtures.prepared("1"))));
             extreme.add(new Command.ReportHazard(id, branch, "x".repeat(10_000)));
             extreme.add(new Command.ReportFailure(id, branch, "x".repeat(10_000), BEGINNING));

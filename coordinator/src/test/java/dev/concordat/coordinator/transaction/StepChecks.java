@@ -220,7 +220,9 @@ public final class StepChecks {
         if (level > before.nodes().level() && command instanceof Command.RaiseLevel raise) {
             for (String member : raise.members()) {
                 ClusterNode existing = after.nodes().find(member);
-                require(existing != null && existing.level() >= level, () -> "S18: " + member + " cannot follow to " + level);
+                require(
+                        existing != null && existing.level() >= level,
+                        () -> "S18: " + member + " cannot follow to " + level);
             }
         } else {
             require(level == before.nodes().level(), () -> "S18: the feature level rose by " + command);
@@ -308,7 +310,9 @@ public final class StepChecks {
         }
         require(!(existing instanceof Active) && !(existing instanceof Committing), () -> "R7: forgotten: " + existing);
         require(
-                existing.branches().filter(b -> b.state() == BranchState.RESOLVED).isEmpty(),
+                existing.branches()
+                        .filter(b -> b.state() == BranchState.RESOLVED)
+                        .isEmpty(),
                 () -> "R7: forgotten: " + existing);
         require(
                 after.isForgotten(existing.id()) || after.isLost(existing.id()),

@@ -88,7 +88,8 @@ class SummariesTest {
         int whole = state.table().byId().size();
         assertThat(whole)
                 .isBetween(
-                        RetentionRules.MAX_UNSUMMARIZED, RetentionRules.MAX_UNSUMMARIZED + RetentionRules.MAX_SUMMARIZED_PER_COMMAND);
+                        RetentionRules.MAX_UNSUMMARIZED,
+                        RetentionRules.MAX_UNSUMMARIZED + RetentionRules.MAX_SUMMARIZED_PER_COMMAND);
         assertThat(state.table().summaries().size()).isEqualTo(count - whole);
         assertThat(state.find(id(0))).isInstanceOf(Committed.class);
         return state.table().summaries();
@@ -157,7 +158,9 @@ class SummariesTest {
     void nothingIsSummarizedBeforeEveryNodeCanReadIt() {
         CoordinatorState state = finish(CoordinatorState.empty(), TransactionFixtures.ID);
 
-        assertThat(advanced(state, TransactionFixtures.START.plus(TransactionFixtures.RETENTION)).table().byId())
+        assertThat(advanced(state, TransactionFixtures.START.plus(TransactionFixtures.RETENTION))
+                        .table()
+                        .byId())
                 .containsKey(TransactionFixtures.ID);
     }
 }

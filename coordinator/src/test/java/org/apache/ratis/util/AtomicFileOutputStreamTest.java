@@ -28,7 +28,8 @@ class AtomicFileOutputStreamTest {
 
     @BeforeEach
     void listen() {
-        AtomicFileOutputStream.onFailure(directory, (file, failure) -> reported.add(file.getFileName() + ": " + failure));
+        AtomicFileOutputStream.onFailure(
+                directory, (file, failure) -> reported.add(file.getFileName() + ": " + failure));
     }
 
     @AfterEach

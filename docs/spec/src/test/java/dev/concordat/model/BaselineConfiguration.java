@@ -68,7 +68,8 @@ enum BaselineConfiguration {
     private final List<Property> properties;
     private final Feature[] features;
 
-    BaselineConfiguration(int branches, int terms, int losses, long minStates, List<Property> properties, Feature... features) {
+    BaselineConfiguration(
+            int branches, int terms, int losses, long minStates, List<Property> properties, Feature... features) {
         this.branches = branches;
         this.terms = terms;
         this.losses = losses;

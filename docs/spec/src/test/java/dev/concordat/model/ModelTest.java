@@ -121,7 +121,8 @@ class ModelTest {
         }
     }
 
-    private static SearchResult result(BaselineConfiguration baselineConfiguration) throws IOException, InterruptedException {
+    private static SearchResult result(BaselineConfiguration baselineConfiguration)
+            throws IOException, InterruptedException {
         SearchResult known = RESULTS.get(baselineConfiguration);
         if (known != null) {
             return known;

@@ -1,12 +1,12 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.diagnostics.UnfitDatabaseFailureAnalyzer;
-import dev.concordat.participant.internal.diagnostics.InvalidSettingFailureAnalyzer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.diagnostics.InvalidSettingFailureAnalyzer;
+import dev.concordat.participant.internal.diagnostics.UnfitDatabaseFailureAnalyzer;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.web.BranchContextFilter;

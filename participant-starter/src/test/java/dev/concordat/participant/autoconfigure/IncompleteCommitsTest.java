@@ -52,7 +52,8 @@ class IncompleteCommitsTest {
         template.execute(GlobalTransactionOptions.DEFAULTS, transaction -> {
             var registry = BranchScope.current().orElseThrow().branches();
             registry.recordVote(registry.openLocal(), Vote.PREPARED);
-            registry.recordResponse(registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
+            registry.recordResponse(
+                    registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
             return "done";
         });
     }

@@ -142,7 +142,8 @@ class SeveralClustersTest {
 
     @Test
     void furtherClusterThatReportsNoIdIsNeverAskedForOutcomes() {
-        b.respondWith(request -> new StubCoordinator.Response(200, "{\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}"));
+        b.respondWith(
+                request -> new StubCoordinator.Response(200, "{\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}"));
         two.run(context -> {
             await().atMost(LIMIT)
                     .untilAsserted(
@@ -186,7 +187,12 @@ class SeveralClustersTest {
                         .format());
         MockHttpServletResponse response = new MockHttpServletResponse();
         new BranchContextFilter(
-                        SHOP, context.getBean(Clusters.class), scope -> null, Withdrawal.NONE, "i-1", HolderLocator.NONE)
+                        SHOP,
+                        context.getBean(Clusters.class),
+                        scope -> null,
+                        Withdrawal.NONE,
+                        "i-1",
+                        HolderLocator.NONE)
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

@@ -283,7 +283,8 @@ class CallsIT {
                     };
             HttpClientSettings noRedirects = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             return RestClient.builder()
-                    .requestFactory(new NonRedirectingRequestFactory(builder.build(), () -> builder.build(noRedirects), true))
+                    .requestFactory(
+                            new NonRedirectingRequestFactory(builder.build(), () -> builder.build(noRedirects), true))
                     .requestInterceptor(travel.bean(BranchPropagationInterceptor.class))
                     .build();
         }
@@ -386,7 +387,8 @@ class CallsIT {
         private RestClient balanced(ClientHttpRequestFactory factory, boolean balancedBelow) {
             BranchPropagationInterceptor ours = new BranchPropagationInterceptor(
                     new OutgoingCalls(new PropagationHosts(List.of("hotels", "127.0.0.1"), List.of())));
-            LoadBalancerInterceptor balancer = new LoadBalancerInterceptor(new SingleInstanceLoadBalancer(URI.create(hotel.url(""))));
+            LoadBalancerInterceptor balancer =
+                    new LoadBalancerInterceptor(new SingleInstanceLoadBalancer(URI.create(hotel.url(""))));
             return RestClient.builder()
                     .requestFactory(factory)
                     .requestInterceptors(

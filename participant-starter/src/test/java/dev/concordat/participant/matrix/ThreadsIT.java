@@ -85,8 +85,7 @@ class ThreadsIT {
     void asyncMethodJoinsOnAnExistingThreadOfAJdkPool() {
         around.asyncOnForeignPool(() -> {}).join();
 
-        assertJoins(
-                () -> around.asyncOnForeignPool(() -> ledger.write("a")).join());
+        assertJoins(() -> around.asyncOnForeignPool(() -> ledger.write("a")).join());
     }
 
     @Test

@@ -48,7 +48,8 @@ final class BadRequests {
     private static String syntaxError(StreamReadException malformed) {
         TokenStreamLocation location = malformed.getLocation();
         return "The body is not valid JSON"
-                + (location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr()) + ": "
+                + (location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr())
+                + ": "
                 + malformed.getOriginalMessage().replaceAll(" \\(.*", "") + ".";
     }
 }

@@ -52,7 +52,8 @@ final class UnpackDirectory implements AutoCloseable {
 
     private static boolean isClaimable(Path directory) throws IOException {
         return Files.isDirectory(directory)
-                && (Files.exists(directory.resolve(MARKER_FILE)) || entries(directory).isEmpty());
+                && (Files.exists(directory.resolve(MARKER_FILE))
+                        || entries(directory).isEmpty());
     }
 
     private static ClientFailure notEmpty(Path directory) {

@@ -1,15 +1,15 @@
 package dev.concordat.coordinator.cli.audit;
 
+import dev.concordat.coordinator.cli.audit.rules.AuditRules;
 import dev.concordat.coordinator.cli.audit.rules.Evidence;
 import dev.concordat.coordinator.cli.audit.rules.Finding;
-import dev.concordat.coordinator.cli.audit.rules.AuditRules;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.ClusterClient;
-import dev.concordat.coordinator.cli.client.Invocation;
-import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.coordinator.cli.client.ClusterTarget;
 import dev.concordat.coordinator.cli.client.ClusterTargets;
+import dev.concordat.coordinator.cli.client.CoordinatorUrls;
+import dev.concordat.coordinator.cli.client.Invocation;
+import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -70,8 +70,8 @@ public final class Audit {
                 (auditOptions, secrets) -> {
                     List<ClusterTarget> targets = ClusterTargets.group(auditOptions.targets(), secrets.token());
                     if (targets.size() > 1) {
-                        ClusterAudits audits =
-                                ClusterAudits.run(targets, clusterTarget -> audit(auditOptions.withTarget(clusterTarget), secrets, err));
+                        ClusterAudits audits = ClusterAudits.run(
+                                targets, clusterTarget -> audit(auditOptions.withTarget(clusterTarget), secrets, err));
                         out.print(auditOptions.json() ? audits.json() + "\n" : audits.text());
                         out.flush();
                         return audits.exitCode();
@@ -96,16 +96,23 @@ public final class Audit {
      * @return exit code: 0 nothing is lost, 4 something is, 1 the query failed
      */
     public static int lost(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return runCommand("lost: ", arguments, new AuditArguments.ForLost(), environment, err, (auditOptions, secrets) -> {
-            EvidenceCollector collector =
-                    collector(auditOptions.withTarget(requireSingle(ClusterTargets.group(auditOptions.targets(), secrets.token()))), secrets, err);
-            Evidence evidence = collector.collectLost();
-            LostReport report =
-                    new LostReport(evidence, collector.lostUntil(), urls(auditOptions), InitiatorLogs.read(auditOptions.logs()));
-            out.print(auditOptions.json() ? report.json() + "\n" : report.text());
-            out.flush();
-            return report.verdict().exitCode();
-        });
+        return runCommand(
+                "lost: ", arguments, new AuditArguments.ForLost(), environment, err, (auditOptions, secrets) -> {
+                    EvidenceCollector collector = collector(
+                            auditOptions.withTarget(
+                                    requireSingle(ClusterTargets.group(auditOptions.targets(), secrets.token()))),
+                            secrets,
+                            err);
+                    Evidence evidence = collector.collectLost();
+                    LostReport report = new LostReport(
+                            evidence,
+                            collector.lostUntil(),
+                            urls(auditOptions),
+                            InitiatorLogs.read(auditOptions.logs()));
+                    out.print(auditOptions.json() ? report.json() + "\n" : report.text());
+                    out.flush();
+                    return report.verdict().exitCode();
+                });
     }
 
     /**
@@ -116,17 +123,19 @@ public final class Audit {
      */
     public static int drained(
             List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        return runCommand("drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (parsed, secrets) -> {
-            AuditOptions auditOptions = parsed.withTarget(requireSingle(ClusterTargets.identify(parsed.targets(), secrets.token())));
-            DrainReport report = DrainReport.read(
-                    auditOptions,
-                    readers(auditOptions, secrets),
-                    new ClusterClient(auditOptions.coordinators(), secrets.token()),
-                    Instant.now());
-            out.print(auditOptions.json() ? report.json() + "\n" : report.text());
-            out.flush();
-            return report.verdict().exitCode();
-        });
+        return runCommand(
+                "drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (parsed, secrets) -> {
+                    AuditOptions auditOptions = parsed.withTarget(
+                            requireSingle(ClusterTargets.identify(parsed.targets(), secrets.token())));
+                    DrainReport report = DrainReport.read(
+                            auditOptions,
+                            readers(auditOptions, secrets),
+                            new ClusterClient(auditOptions.coordinators(), secrets.token()),
+                            Instant.now());
+                    out.print(auditOptions.json() ? report.json() + "\n" : report.text());
+                    out.flush();
+                    return report.verdict().exitCode();
+                });
     }
 
     private static ClusterTarget requireSingle(List<ClusterTarget> targets) {
@@ -172,9 +181,10 @@ public final class Audit {
 
     private static List<DatabaseReader> readers(AuditOptions auditOptions, Secrets secrets) {
         List<DatabaseReader> databases = new ArrayList<>();
-        auditOptions.databases()
-                .forEach((name, url) -> databases.add(
-                        new DatabaseReader(name, url, auditOptions.cluster(), auditOptions.user(), secrets, ReadLimits.DEFAULT)));
+        auditOptions
+                .databases()
+                .forEach((name, url) -> databases.add(new DatabaseReader(
+                        name, url, auditOptions.cluster(), auditOptions.user(), secrets, ReadLimits.DEFAULT)));
         return databases;
     }
 
@@ -200,7 +210,8 @@ public final class Audit {
         err.println("checking " + suspects.size() + " transactions again in "
                 + auditOptions.settle().toMillis() / 1000.0 + " s");
         pause(auditOptions.settle());
-        List<Finding> secondFindings = AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
+        List<Finding> secondFindings =
+                AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
         return new AuditResult(first, AuditRules.confirmed(findings, secondFindings), urls(auditOptions), invocation);
     }
 

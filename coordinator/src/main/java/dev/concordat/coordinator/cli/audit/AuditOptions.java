@@ -90,9 +90,7 @@ record AuditOptions(
     }
 
     private static Duration fenceRetention(String text) {
-        return text.equals("off") || text.equals("0")
-                ? Duration.ZERO
-                : duration("fence-retention", text, MAX_SINCE);
+        return text.equals("off") || text.equals("0") ? Duration.ZERO : duration("fence-retention", text, MAX_SINCE);
     }
 
     private static String cluster(String id) {

@@ -45,7 +45,10 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
             }
         }
         return new ClusterAudits(
-                results.stream().map(auditResult -> withoutCovered(auditResult, results)).toList(), failures);
+                results.stream()
+                        .map(auditResult -> withoutCovered(auditResult, results))
+                        .toList(),
+                failures);
     }
 
     private static AuditResult withoutCovered(AuditResult auditResult, List<AuditResult> all) {
@@ -58,8 +61,10 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
     /** What belongs to no audited cluster is reported once, with the first of them. */
     private static boolean isCovered(Finding finding, AuditResult auditResult, List<AuditResult> all) {
         Finding.Subject subject = finding.subject();
-        boolean first =
-                auditResult.evidence().cluster().equals(all.getFirst().evidence().cluster());
+        boolean first = auditResult
+                .evidence()
+                .cluster()
+                .equals(all.getFirst().evidence().cluster());
         if (subject.rule() == Rule.FOREIGN_CLUSTER) {
             return !first
                     || readings(auditResult, subject)
@@ -81,7 +86,8 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
     }
 
     private static Stream<DatabaseReading> readings(AuditResult auditResult, Finding.Subject subject) {
-        return auditResult.databases().stream().filter(reading -> reading.database().equals(subject.database()));
+        return auditResult.databases().stream()
+                .filter(reading -> reading.database().equals(subject.database()));
     }
 
     private Verdict verdict() {
@@ -109,7 +115,9 @@ record ClusterAudits(List<AuditResult> results, Map<String, String> failures) {
         ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put(
                 "verdict",
-                exitCode() == EXIT_QUERY_FAILED ? "incomplete" : verdict().name().toLowerCase(Locale.ROOT));
+                exitCode() == EXIT_QUERY_FAILED
+                        ? "incomplete"
+                        : verdict().name().toLowerCase(Locale.ROOT));
         root.put("exitCode", exitCode());
         ArrayNode clusters = root.putArray("clusters");
         results.forEach(auditResult -> clusters.add(JsonReport.tree(auditResult)));

@@ -2,8 +2,8 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClusterClient;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionView;
@@ -28,7 +28,8 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
     private static final int NOT_FOUND = 404;
 
     /** Reads the databases first: a branch that is finished afterwards was decided, which the cluster then shows. */
-    static DrainReport read(AuditOptions auditOptions, List<DatabaseReader> databases, ClusterClient clusterClient, Instant now) {
+    static DrainReport read(
+            AuditOptions auditOptions, List<DatabaseReader> databases, ClusterClient clusterClient, Instant now) {
         List<String> remaining = new ArrayList<>();
         for (DatabaseReader database : databases) {
             DatabaseReading reading = database.readByIds(List.of());

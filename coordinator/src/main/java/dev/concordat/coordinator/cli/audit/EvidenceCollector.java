@@ -5,9 +5,9 @@ import dev.concordat.coordinator.cli.audit.rules.Evidence;
 import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
 import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;
 import dev.concordat.coordinator.cli.audit.rules.ReportedStatus;
-import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.ClusterClient;
+import dev.concordat.coordinator.cli.client.CoordinatorResponse;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
@@ -81,24 +81,39 @@ final class EvidenceCollector {
      */
     Evidence firstPass(Duration since) {
         lostUntil = clusterClient.lostUntil();
-        List<DatabaseReading> readings =
-                runConcurrently(databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readRecent(since)));
+        List<DatabaseReading> readings = runConcurrently(
+                databases.stream().map(database -> (Callable<DatabaseReading>) () -> database.readRecent(since)));
         SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
-        TransactionReader.TransactionListing transactionListing = transactions.decided(clock.instant().minus(since));
+        TransactionReader.TransactionListing transactionListing =
+                transactions.decided(clock.instant().minus(since));
         for (TransactionView view : transactionListing.views()) {
             statuses.put(new TransactionId(view.transaction()), new ReportedStatus.Known(view));
         }
         SortedSet<TransactionId> unlisted = transactionsIn(readings);
         unlisted.removeAll(statuses.keySet());
         statuses.putAll(queryStatus(unlisted));
-        return new Evidence(cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), transactionListing.truncated(), purgeHorizon());
+        return new Evidence(
+                cluster,
+                clock.instant(),
+                readings,
+                statuses,
+                ParticipantDatabases.of(readings),
+                transactionListing.truncated(),
+                purgeHorizon());
     }
 
     /** Runs the second pass, over the given transactions only. */
     Evidence secondPass(SortedSet<TransactionId> suspects, ParticipantDatabases participantDatabases) {
         List<DatabaseReading> readings = readDatabases(suspects);
         SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(suspects);
-        return new Evidence(cluster, clock.instant(), readings, statuses, participantDatabases.merge(ParticipantDatabases.of(readings)), false, purgeHorizon());
+        return new Evidence(
+                cluster,
+                clock.instant(),
+                readings,
+                statuses,
+                participantDatabases.merge(ParticipantDatabases.of(readings)),
+                false,
+                purgeHorizon());
     }
 
     /**
@@ -117,7 +132,8 @@ final class EvidenceCollector {
         SortedMap<TransactionId, ReportedStatus> statuses = queryStatus(transactionsIn(readings));
         statuses.values().removeIf(status -> !(status instanceof ReportedStatus.Lost));
         readings = statuses.isEmpty() ? readings : readDatabases(statuses.keySet());
-        return new Evidence(cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), false, purgeHorizon());
+        return new Evidence(
+                cluster, clock.instant(), readings, statuses, ParticipantDatabases.of(readings), false, purgeHorizon());
     }
 
     private PurgeHorizon purgeHorizon() {
@@ -145,8 +161,8 @@ final class EvidenceCollector {
             progress.println("querying the coordinators for " + transactions.size() + " transactions");
         }
         SortedMap<TransactionId, ReportedStatus> statuses = new TreeMap<>();
-        runConcurrently(transactions.stream().map(transaction ->
-                        (Callable<Map.Entry<TransactionId, ReportedStatus>>) () -> Map.entry(transaction, queryStatus(transaction))))
+        runConcurrently(transactions.stream().map(transaction -> (Callable<Map.Entry<TransactionId, ReportedStatus>>)
+                        () -> Map.entry(transaction, queryStatus(transaction))))
                 .forEach(entry -> statuses.put(entry.getKey(), entry.getValue()));
         return statuses;
     }

@@ -36,9 +36,10 @@ final class JsonReport {
         root.put("verdict", auditResult.verdict().name().toLowerCase(Locale.ROOT));
         root.put("exitCode", auditResult.verdict().exitCode());
         var databases = root.putArray("databases");
-        auditResult.databases()
-                .forEach(reading ->
-                        describe(databases.addObject(), reading, auditResult.urls().getOrDefault(reading.database(), "")));
+        auditResult
+                .databases()
+                .forEach(reading -> describe(
+                        databases.addObject(), reading, auditResult.urls().getOrDefault(reading.database(), "")));
         ObjectNode transactions = root.putObject("transactions");
         transactions.put("total", auditResult.evidence().statuses().size());
         auditResult.statuses().forEach(transactions::put);

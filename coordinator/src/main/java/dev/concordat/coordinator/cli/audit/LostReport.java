@@ -107,7 +107,8 @@ final class LostReport {
                                 + " may have been purged. Check the data of every participant and the initiator's log,"
                                 + " then commit or roll back to match.";
                 };
-        StringBuilder text = new StringBuilder(Paragraph.of("transaction " + lostDecision.transaction() + " " + explanation, ""));
+        StringBuilder text =
+                new StringBuilder(Paragraph.of("transaction " + lostDecision.transaction() + " " + explanation, ""));
         for (PreparedBranch branch : lostDecision.prepared()) {
             text.append("  in ")
                     .append(branch.database())

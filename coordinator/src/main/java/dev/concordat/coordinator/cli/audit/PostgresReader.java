@@ -139,7 +139,8 @@ final class PostgresReader implements ProductReader {
         if (ProductReader.queryBoolean(connection, "select to_regclass('" + table + "') is null")) {
             return DatabaseReading.TableAccess.ABSENT;
         }
-        return ProductReader.queryBoolean(connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
+        return ProductReader.queryBoolean(
+                        connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
                 ? DatabaseReading.TableAccess.READ
                 : DatabaseReading.TableAccess.UNREADABLE;
     }

@@ -25,12 +25,13 @@ final class TextReport {
     private TextReport() {}
 
     static String of(AuditResult auditResult) {
-        StringBuilder text =
-                new StringBuilder("cluster " + Printable.of(auditResult.evidence().cluster()) + ", "
+        StringBuilder text = new StringBuilder(
+                "cluster " + Printable.of(auditResult.evidence().cluster()) + ", "
                         + auditResult.evidence().at().truncatedTo(ChronoUnit.SECONDS) + "\n\n");
         String row = "%-20s %9s %8s %14s %11s%n";
         text.append(row.formatted("database", "prepared", "oldest", "slots in use", "fence rows"));
-        auditResult.databases()
+        auditResult
+                .databases()
                 .forEach(reading -> text.append(row.formatted(
                         Printable.of(reading.database()),
                         reading.prepared().size(),
@@ -46,7 +47,8 @@ final class TextReport {
                     .append(purgedBefore.truncatedTo(ChronoUnit.SECONDS))
                     .append(" may have been purged\n");
         }
-        FindingGroup.of(auditResult.findings()).forEach(findingGroup -> text.append("\n").append(paragraph(findingGroup, auditResult.invocation())));
+        FindingGroup.of(auditResult.findings())
+                .forEach(findingGroup -> text.append("\n").append(paragraph(findingGroup, auditResult.invocation())));
         return text.append("\n").append(summary(auditResult)).append("\n").toString();
     }
 
@@ -83,7 +85,8 @@ final class TextReport {
         return finding.severity().wireName().toUpperCase(Locale.ROOT) + "  "
                 + subject.rule().wireName() + Printable.of(location) + "\n"
                 + Paragraph.of(
-                        (count > 1 ? "The first," + identifiers(subject).replace("  ", " ") + ": " : "") + finding.text(),
+                        (count > 1 ? "The first," + identifiers(subject).replace("  ", " ") + ": " : "")
+                                + finding.text(),
                         "  ")
                 + next + command + others(findingGroup);
     }
@@ -98,7 +101,8 @@ final class TextReport {
         if (others.isEmpty()) {
             return "";
         }
-        String more = others.size() > MAX_SHOWN ? " and " + (others.size() - MAX_SHOWN) + " more, which --json lists" : "";
+        String more =
+                others.size() > MAX_SHOWN ? " and " + (others.size() - MAX_SHOWN) + " more, which --json lists" : "";
         return Paragraph.of(
                 "The others: "
                         + others.stream()
@@ -112,7 +116,8 @@ final class TextReport {
 
     private static String summary(AuditResult auditResult) {
         String counts = "violations: " + auditResult.count(Severity.VIOLATION) + ", warnings: "
-                + auditResult.count(Severity.WARNING) + ", in doubt for less than " + seconds(Finding.OVERDUE_AFTER) + ": "
+                + auditResult.count(Severity.WARNING) + ", in doubt for less than " + seconds(Finding.OVERDUE_AFTER)
+                + ": "
                 + auditResult.count(Severity.IN_DOUBT) + ", notes: " + auditResult.count(Severity.NOTE);
         return switch (auditResult.verdict()) {
             case CLEAN -> "Nothing is wrong: " + counts;

@@ -51,8 +51,9 @@ public final class ClusterClient {
             Set.of("", "unavailable", "overloaded", "outcome-unknown", "rate-limited", "internal-error");
 
     /** Names the JVM's trust store and key store settings, which are the command's only source of certificates. */
-    private static final String TLS_STORES_HINT = "this command (-Djavax.net.ssl.trustStore and -Djavax.net.ssl.keyStore before"
-            + " -jar, see docs/security.md)";
+    private static final String TLS_STORES_HINT =
+            "this command (-Djavax.net.ssl.trustStore and -Djavax.net.ssl.keyStore before"
+                    + " -jar, see docs/security.md)";
 
     private final List<URI> urls;
     private final @Nullable String token;
@@ -88,7 +89,8 @@ public final class ClusterClient {
      *     for one
      */
     public CoordinatorResponse get(String path, String field) {
-        return withFailover(url -> parseResponse(url, field, call(request(url, path, true).build())));
+        return withFailover(
+                url -> parseResponse(url, field, call(request(url, path, true).build())));
     }
 
     /** Sends a POST request, which must be safe to repeat. */

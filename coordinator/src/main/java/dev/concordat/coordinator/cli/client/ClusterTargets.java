@@ -40,7 +40,9 @@ public final class ClusterTargets {
     }
 
     public static List<URI> urls(List<ClusterTarget> targets) {
-        return targets.stream().flatMap(clusterTarget -> clusterTarget.urls().stream()).toList();
+        return targets.stream()
+                .flatMap(clusterTarget -> clusterTarget.urls().stream())
+                .toList();
     }
 
     /** Like {@link #identify}, but sends no request for a single node without an id. */
@@ -67,8 +69,8 @@ public final class ClusterTargets {
         }
         if (configured.size() == 1 && byId.size() == 2 && byId.containsKey("")) {
             byId.remove("");
-            return List.of(
-                    new ClusterTarget(byId.keySet().iterator().next(), configured.getFirst().urls()));
+            return List.of(new ClusterTarget(
+                    byId.keySet().iterator().next(), configured.getFirst().urls()));
         }
         return targets(byId);
     }

@@ -41,6 +41,8 @@ public record Invocation(String jar, List<URI> coordinators) {
     }
 
     private static String quoted(String argument) {
-        return argument.matches("[\\p{L}\\p{N}@%+=:,./_\\[\\]…-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
+        return argument.matches("[\\p{L}\\p{N}@%+=:,./_\\[\\]…-]+")
+                ? argument
+                : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -11,7 +11,8 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param clockOffset how far its clock is ahead of this machine's, to within a second; null if it sent no date
  */
-public record ProbeResponse(int status, String text, @Nullable Duration clockOffset) {
+public record ProbeResponse(
+        int status, String text, @Nullable Duration clockOffset) {
 
     private static final JsonMapper JSON = new JsonMapper();
 

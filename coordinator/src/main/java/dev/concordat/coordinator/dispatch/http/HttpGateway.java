@@ -136,7 +136,9 @@ final class HttpGateway implements Gateway {
     private CallResult read(ClassicHttpResponse response) throws IOException {
         if (response.getCode() != OK) {
             String reason = "status " + response.getCode() + problemText(response.getEntity());
-            return isGatewayError(response.getCode()) ? new CallResult.NoAnswer(reason) : new CallResult.Unusable(reason);
+            return isGatewayError(response.getCode())
+                    ? new CallResult.NoAnswer(reason)
+                    : new CallResult.Unusable(reason);
         }
         HttpEntity entity = response.getEntity();
         byte[] body = entity == null ? new byte[0] : readLimited(entity);
@@ -170,7 +172,8 @@ final class HttpGateway implements Gateway {
         return value.isValueNode() && !value.isNull() ? value.asString() : null;
     }
 
-    private record ProblemBody(@Nullable String title, @Nullable String detail) {}
+    private record ProblemBody(
+            @Nullable String title, @Nullable String detail) {}
 
     /** Returns a problem response's title and detail, to explain a failed delivery; empty if it has none. */
     private String problemText(@Nullable HttpEntity entity) throws IOException {

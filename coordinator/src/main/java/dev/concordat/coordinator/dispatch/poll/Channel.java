@@ -168,7 +168,8 @@ final class Channel {
     /** Ends all polls and orders, because this node stopped leading. */
     void close() {
         releasePolls();
-        List.copyOf(orders.values()).forEach(pendingOrder -> complete(pendingOrder, new CallResult.NotCalled("the leader changed")));
+        List.copyOf(orders.values())
+                .forEach(pendingOrder -> complete(pendingOrder, new CallResult.NotCalled("the leader changed")));
     }
 
     boolean isEmpty() {

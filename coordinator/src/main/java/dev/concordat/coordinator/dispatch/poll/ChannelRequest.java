@@ -60,7 +60,8 @@ record ChannelRequest(
                 case CallResult.Answered answered -> new Response(null, answered.results(), null, "");
                 case CallResult.Unusable unusable -> new Response(null, null, Failure.NO_ANSWER, unusable.reason());
                 case CallResult.NoAnswer noResponse -> new Response(null, null, Failure.NO_ANSWER, noResponse.reason());
-                case CallResult.NotReached notReached -> new Response(null, null, Failure.NOT_REACHED, notReached.reason());
+                case CallResult.NotReached notReached ->
+                    new Response(null, null, Failure.NOT_REACHED, notReached.reason());
                 case CallResult.NotCalled notCalled -> new Response(null, null, Failure.NOT_CALLED, notCalled.reason());
             };
         }

@@ -59,8 +59,8 @@ final class OpenPolls implements Polls {
             PollOrder order = response.order();
             if (request.timeout() != null && isClosed.getAsBoolean()) {
                 String address = Instance.address(request.participant(), request.channel());
-                var unused =
-                        leader.send(ChannelRequest.disconnected(address, order == null ? null : order.id()), Duration.ZERO);
+                var unused = leader.send(
+                        ChannelRequest.disconnected(address, order == null ? null : order.id()), Duration.ZERO);
                 return new PollResponse(null);
             }
             if (full && order == null) {

@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends an order through the channel of an instance that polls, and as an HTTP callback to any other address. */
 final class RoutingGateway implements Gateway {
 
-    private static final String FOREIGN_DATABASE_DETAIL = "its database is used by another instance of this participant";
+    private static final String FOREIGN_DATABASE_DETAIL =
+            "its database is used by another instance of this participant";
 
     private final Gateway callbacks;
     private final LeaderChannels leader;
@@ -60,15 +61,16 @@ final class RoutingGateway implements Gateway {
         for (BranchKey key : callback.branches()) {
             String branch = key.branch().value();
             if (foreign.contains(branch.substring(branch.lastIndexOf('.') + 1))) {
-                results.add(
-                        new BranchResult(key.transaction().value(), branch, CommitResult.RETRY.wireName(), FOREIGN_DATABASE_DETAIL));
+                results.add(new BranchResult(
+                        key.transaction().value(), branch, CommitResult.RETRY.wireName(), FOREIGN_DATABASE_DETAIL));
             } else {
                 TraceParent trace = callback.traces().get(key.transaction());
                 calls.add(new BranchCall(key.transaction().value(), branch, trace == null ? null : trace.toString()));
             }
         }
-        CallResult result =
-                calls.isEmpty() ? new CallResult.Answered(List.of()) : deliver(callback.withMaxTimeout(maxTimeout), calls);
+        CallResult result = calls.isEmpty()
+                ? new CallResult.Answered(List.of())
+                : deliver(callback.withMaxTimeout(maxTimeout), calls);
         if (result instanceof CallResult.Answered answered && !results.isEmpty()) {
             results.addAll(answered.results());
             return new CallResult.Answered(results);
@@ -97,8 +99,8 @@ final class RoutingGateway implements Gateway {
         PollOrder order = new PollOrder(
                 idPrefix + sequence.incrementAndGet(), callback.verb().path(), cluster, calls, callback.instance());
         try {
-            ChannelRequest.Response response =
-                    leader.send(ChannelRequest.order(callback.baseUrl(), order, callback.timeout()), callback.timeout());
+            ChannelRequest.Response response = leader.send(
+                    ChannelRequest.order(callback.baseUrl(), order, callback.timeout()), callback.timeout());
             return response == null ? new CallResult.NotCalled("no leader could be reached") : response.result();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

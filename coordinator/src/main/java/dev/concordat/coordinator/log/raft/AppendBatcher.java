@@ -126,8 +126,7 @@ final class AppendBatcher {
     }
 
     private void send(RaftClientAsynchronousProtocol server, List<QueuedRequest> batch) {
-        var unused = submit(
-                        server, () -> batch.size() == 1 ? batch.getFirst().request() : join(batch))
+        var unused = submit(server, () -> batch.size() == 1 ? batch.getFirst().request() : join(batch))
                 .copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenCompleteAsync(
@@ -176,7 +175,8 @@ final class AppendBatcher {
         if (batch.size() > 1 && reply != null && reply.getException() instanceof StateMachineException) {
             // Our state machine rejected the joint entry because of one part, so no part is in the log.
             for (QueuedRequest queued : batch) {
-                var unused = submit(server, queued::request).whenComplete((singleReply, singleFailure) -> complete(queued, singleReply, singleFailure));
+                var unused = submit(server, queued::request)
+                        .whenComplete((singleReply, singleFailure) -> complete(queued, singleReply, singleFailure));
             }
         } else {
             batch.forEach(queued -> complete(queued, reply, failure));
@@ -185,7 +185,8 @@ final class AppendBatcher {
 
     private static void complete(QueuedRequest queued, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply == null) {
-            queued.respond().completeExceptionally(failure == null ? new IOException("the log gave no answer") : failure);
+            queued.respond()
+                    .completeExceptionally(failure == null ? new IOException("the log gave no answer") : failure);
             return;
         }
         queued.respond()

@@ -9,7 +9,8 @@ import java.util.concurrent.Executors;
  *
  * @param executor runs the tasks that wait for an entry
  */
-record AppendPipeline(LocalAppends local, AppendBatcher batcher, ForwardingTracker forwarders, ExecutorService executor) {
+record AppendPipeline(
+        LocalAppends local, AppendBatcher batcher, ForwardingTracker forwarders, ExecutorService executor) {
 
     static AppendPipeline of(RaftOptions options, long incarnation, Replica replica) {
         ExecutorService executor = Executors.newThreadPerTaskExecutor(

@@ -128,7 +128,8 @@ public final class BackupRestorer {
         }
     }
 
-    private static void requireCompatible(BackupCodec.Backup backup, String cluster, int generation, LogTime lostUntil) {
+    private static void requireCompatible(
+            BackupCodec.Backup backup, String cluster, int generation, LogTime lostUntil) {
         BackupHeader header = backup.header();
         if (!header.cluster().equals(cluster)) {
             throw new LogStartException("the backup is of cluster '" + header.cluster()

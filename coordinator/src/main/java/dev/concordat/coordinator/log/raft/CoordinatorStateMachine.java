@@ -111,7 +111,8 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             files.init(storage);
             load();
             LogGapCheck.requireNoGap(
-                    storage.getStorageDir().getCurrentDir().toPath(), checkpoint.at().getIndex());
+                    storage.getStorageDir().getCurrentDir().toPath(),
+                    checkpoint.at().getIndex());
         });
     }
 

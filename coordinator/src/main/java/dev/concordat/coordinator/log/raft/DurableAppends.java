@@ -89,7 +89,8 @@ final class DurableAppends {
         }
         return response.whenComplete((reply, failure) -> complete(current))
                 .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
-                        ? awaitAppendsUpTo(reply.getMatchIndex()).thenApply(ignored -> requireDurable(follower, request, reply))
+                        ? awaitAppendsUpTo(reply.getMatchIndex())
+                                .thenApply(ignored -> requireDurable(follower, request, reply))
                         : CompletableFuture.completedFuture(reply));
     }
 

@@ -93,7 +93,8 @@ final class DurableRpc implements RpcType {
     }
 
     /** The server as a follower in the request's group. */
-    private record GroupMember(RaftServer server, AppendEntriesRequestProto appendRequest) implements DurableAppends.Follower {
+    private record GroupMember(RaftServer server, AppendEntriesRequestProto appendRequest)
+            implements DurableAppends.Follower {
 
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {

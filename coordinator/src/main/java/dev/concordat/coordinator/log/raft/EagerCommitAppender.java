@@ -28,7 +28,11 @@ final class EagerCommitAppender extends GrpcLogAppender {
     private volatile boolean sendingSnapshot;
     private volatile boolean resendDue;
 
-    EagerCommitAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, ForwardingTracker forwardingTracker) {
+    EagerCommitAppender(
+            RaftServer.Division server,
+            LeaderState leader,
+            FollowerInfo follower,
+            ForwardingTracker forwardingTracker) {
         super(server, leader, follower);
         this.forwardingTracker = forwardingTracker;
     }

@@ -28,7 +28,12 @@ final class EntryPreprocessor {
     private final Replica replica;
     private final ForwardingTracker forwardingTracker;
 
-    EntryPreprocessor(InstantSource clock, NodeVitals vitals, LocalAppends appends, Replica replica, ForwardingTracker forwardingTracker) {
+    EntryPreprocessor(
+            InstantSource clock,
+            NodeVitals vitals,
+            LocalAppends appends,
+            Replica replica,
+            ForwardingTracker forwardingTracker) {
         this.forwardingTracker = forwardingTracker;
         this.replica = replica;
         this.clock = clock;

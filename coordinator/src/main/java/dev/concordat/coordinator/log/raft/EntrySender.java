@@ -37,7 +37,12 @@ final class EntrySender implements AutoCloseable {
     private final RaftClientRpc rpc;
     private final LeaderWait leaderWait;
 
-    EntrySender(RaftServer server, RaftServer.Division division, LocalAppends appends, AppendBatcher batcher, RaftTransport transport) {
+    EntrySender(
+            RaftServer server,
+            RaftServer.Division division,
+            LocalAppends appends,
+            AppendBatcher batcher,
+            RaftTransport transport) {
         this.batcher = batcher;
         this.server = server;
         this.division = division;
@@ -55,14 +60,17 @@ final class EntrySender implements AutoCloseable {
     }
 
     /** Makes one attempt, and waits at most {@code timeout} for its result. */
-    AppendAttempt attempt(long callId, Replica.PendingAppend pending, byte[] entry, Duration timeout) throws InterruptedException {
+    AppendAttempt attempt(long callId, Replica.PendingAppend pending, byte[] entry, Duration timeout)
+            throws InterruptedException {
         @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
         if (leader == null) {
             return new AppendAttempt.Refused(LogRefusedException.Reason.NO_LEADER, "this node knows of no leader");
         }
         Message message = Message.valueOf(UnsafeByteOperations.unsafeWrap(entry));
         RaftClientRequest request = request(leader, callId, message, RaftClientRequest.writeRequestType(), timeout);
-        return leader.equals(server.getId()) ? appendLocally(request, pending, timeout) : appendRemotely(request, leader, timeout);
+        return leader.equals(server.getId())
+                ? appendLocally(request, pending, timeout)
+                : appendRemotely(request, leader, timeout);
     }
 
     /** Appends in process. The replies arrive as soon as the entry is applied, so this need not wait for Ratis too. */
@@ -86,7 +94,8 @@ final class EntrySender implements AutoCloseable {
         }
     }
 
-    private AppendAttempt appendRemotely(RaftClientRequest request, RaftPeerId leader, Duration timeout) throws InterruptedException {
+    private AppendAttempt appendRemotely(RaftClientRequest request, RaftPeerId leader, Duration timeout)
+            throws InterruptedException {
         @Nullable RaftPeer peer = division.getRaftConf().getPeer(leader);
         if (peer == null) {
             return new AppendAttempt.Unknown(null);

@@ -62,7 +62,8 @@ final class LeaderPolicy {
         }
 
         boolean isTooLong(Follower follower) {
-            return lagging >= STALL_SAMPLES || unresponsive >= (follower.receivingSnapshot() ? SNAPSHOT_STALL_SAMPLES : STALL_SAMPLES);
+            return lagging >= STALL_SAMPLES
+                    || unresponsive >= (follower.receivingSnapshot() ? SNAPSHOT_STALL_SAMPLES : STALL_SAMPLES);
         }
     }
 
@@ -83,7 +84,10 @@ final class LeaderPolicy {
                     && sample.committed() == before.committed();
             samplesWithoutCommit = commitPending ? samplesWithoutCommit + 1 : 0;
         }
-        return new Actions(stalledFollowers(sample), samplesWithoutCommit >= STALL_SAMPLES, samplesWithoutCommit >= STEP_DOWN_SAMPLES);
+        return new Actions(
+                stalledFollowers(sample),
+                samplesWithoutCommit >= STALL_SAMPLES,
+                samplesWithoutCommit >= STEP_DOWN_SAMPLES);
     }
 
     private List<Follower> stalledFollowers(Sample sample) {

@@ -41,7 +41,8 @@ final class LeaderWait {
                 return response.get(deadline.remainingAtMost(CHECK_INTERVAL).toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException timedOut) {
                 @Nullable RaftPeerId currentLeader = leader.get();
-                if (deadline.isExpired() || (expectedLeader != null && currentLeader != null && !currentLeader.equals(expectedLeader))) {
+                if (deadline.isExpired()
+                        || (expectedLeader != null && currentLeader != null && !currentLeader.equals(expectedLeader))) {
                     throw timedOut;
                 }
             }

@@ -106,8 +106,10 @@ final class LinearizableReader {
                 return new IllegalStateException("this leader is not ready yet");
             }
             @Nullable RaftPeerId leader = sender.leader();
-            RaftClientReply reply =
-                    sender.awaitRead(server.submitClientRequestAsync(sender.readRequest(deadline.remaining())), leader, deadline.remaining());
+            RaftClientReply reply = sender.awaitRead(
+                    server.submitClientRequestAsync(sender.readRequest(deadline.remaining())),
+                    leader,
+                    deadline.remaining());
             if (reply.isSuccess()) {
                 return null;
             }

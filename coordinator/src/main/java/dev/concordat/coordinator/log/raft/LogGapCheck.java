@@ -29,7 +29,9 @@ final class LogGapCheck {
         if (first.isPresent() && first.getAsLong() > snapshotIndex + 1) {
             throw new UnreadableLogException("entries " + (snapshotIndex + 1) + " to " + (first.getAsLong() - 1)
                     + " are missing: the log begins at " + first.getAsLong()
-                    + (snapshotIndex < 0 ? ", and there is no snapshot" : ", and the newest snapshot ends at " + snapshotIndex));
+                    + (snapshotIndex < 0
+                            ? ", and there is no snapshot"
+                            : ", and the newest snapshot ends at " + snapshotIndex));
         }
     }
 

@@ -139,9 +139,7 @@ final class MembershipCheck {
                     return;
                 }
             } catch (RuntimeException | Error e) {
-                LOGGER.atError()
-                        .setCause(e)
-                        .log("The membership check of this node failed and will be retried");
+                LOGGER.atError().setCause(e).log("The membership check of this node failed and will be retried");
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             }
         }

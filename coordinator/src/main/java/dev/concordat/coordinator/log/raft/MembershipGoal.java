@@ -59,13 +59,15 @@ sealed interface MembershipGoal {
                 return new MembershipStep.Wait(node() + " is a standby and has caught up to entry "
                         + view.commitOf(node()) + " of " + caughtUpAt);
             }
-            return new MembershipStep.SetMembers(MembershipView.with(view.voters(), member), view.standbysWithout(node()));
+            return new MembershipStep.SetMembers(
+                    MembershipView.with(view.voters(), member), view.standbysWithout(node()));
         }
 
         private MembershipStep demote(MembershipView view, Duration observedFor) {
             MembershipStep step = MembershipGoal.checkVoterRemoval(node(), view, observedFor);
             return step instanceof MembershipStep.Reached
-                    ? new MembershipStep.SetMembers(view.votersWithout(node()), MembershipView.with(view.standbys(), member))
+                    ? new MembershipStep.SetMembers(
+                            view.votersWithout(node()), MembershipView.with(view.standbys(), member))
                     : step;
         }
     }
@@ -127,7 +129,8 @@ sealed interface MembershipGoal {
                 .filter(other -> view.respondedWithin(other, observedFor))
                 .toList();
         if (reachable.size() <= remaining.size() / 2) {
-            if (observedFor.compareTo(RESPONSE_TIMEOUT) < 0 || view.leaderUptime().compareTo(RESPONSE_TIMEOUT) < 0) {
+            if (observedFor.compareTo(RESPONSE_TIMEOUT) < 0
+                    || view.leaderUptime().compareTo(RESPONSE_TIMEOUT) < 0) {
                 return new MembershipStep.Wait("too few voters are reachable " + view.leader());
             }
             return new MembershipStep.Refuse("without " + node + " only " + reachable.size() + " of " + remaining.size()
@@ -137,8 +140,7 @@ sealed interface MembershipGoal {
         if (!view.leader().equals(node)) {
             return new MembershipStep.Reached();
         }
-        return new MembershipStep.TransferLeadership(reachable.stream()
-                .max(Comparator.comparingLong(view::commitOf))
-                .orElseThrow());
+        return new MembershipStep.TransferLeadership(
+                reachable.stream().max(Comparator.comparingLong(view::commitOf)).orElseThrow());
     }
 }

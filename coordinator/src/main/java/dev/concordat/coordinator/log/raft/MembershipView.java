@@ -89,7 +89,14 @@ record MembershipView(
      */
     MembershipView withAddressOf(RaftOptions.Member updated) {
         return new MembershipView(
-                leader, leaderUptime, replace(voters, updated), replace(standbys, updated), stable, commit, peers, joining);
+                leader,
+                leaderUptime,
+                replace(voters, updated),
+                replace(standbys, updated),
+                stable,
+                commit,
+                peers,
+                joining);
     }
 
     private static List<RaftOptions.Member> replace(List<RaftOptions.Member> members, RaftOptions.Member updated) {

@@ -17,6 +17,8 @@ final class NoSpaceException extends IOException {
     static @Nullable String explanation(StateMachineException failure) {
         String text = String.valueOf(failure.getMessage());
         int separator = text.indexOf(": ");
-        return !text.contains(NoSpaceException.class.getName()) ? null : separator < 0 ? text : text.substring(separator + 2);
+        return !text.contains(NoSpaceException.class.getName())
+                ? null
+                : separator < 0 ? text : text.substring(separator + 2);
     }
 }

@@ -39,7 +39,8 @@ final class NodeIdentity {
      */
     void check() throws IOException {
         Files.createDirectories(options.dataDir());
-        boolean hasLog = Files.exists(options.raftDir().resolve(options.groupUuid().toString()));
+        boolean hasLog =
+                Files.exists(options.raftDir().resolve(options.groupUuid().toString()));
         if (!Files.exists(file)) {
             if (hasLog) {
                 throw new LogStartException(options.raftDir() + " holds a log, but " + file

@@ -104,7 +104,8 @@ final class RaftAdminClient implements AutoCloseable {
                 .setListenersInNewConf(peers(after.standbys()))
                 .build();
         requireSuccess(send(
-                leader, new SetConfigurationRequest(client, leader.getId(), group, EntrySender.newCallId(), arguments)));
+                leader,
+                new SetConfigurationRequest(client, leader.getId(), group, EntrySender.newCallId(), arguments)));
     }
 
     /** Transfers leadership, which blocks new entries on the leader for at most {@code timeout}. */

@@ -86,7 +86,8 @@ public record RaftOptions(
 
     /** Returns a copy with other timeouts. */
     public RaftOptions withTiming(Timing other) {
-        return new RaftOptions(node, cluster, dataDir, members, joining, snapshotEvery, minFreeBytes, other, clock, tls);
+        return new RaftOptions(
+                node, cluster, dataDir, members, joining, snapshotEvery, minFreeBytes, other, clock, tls);
     }
 
     /** Returns a copy with another disk space threshold. */

@@ -19,7 +19,8 @@ final class RaftServerStarter {
      *
      * @throws LogStartException if the other members know this node at another address
      */
-    static RaftServer start(RaftOptions options, RaftTransport transport, AppendPipeline pipeline, CoordinatorStateMachine machine)
+    static RaftServer start(
+            RaftOptions options, RaftTransport transport, AppendPipeline pipeline, CoordinatorStateMachine machine)
             throws IOException {
         RaftGroup group = RaftSettings.group(options);
         RaftServer server = RaftServer.newBuilder()

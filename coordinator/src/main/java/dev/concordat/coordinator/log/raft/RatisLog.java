@@ -88,7 +88,8 @@ public final class RatisLog implements ReplicatedLog {
         this.replica = replica;
         this.sender = new EntrySender(server, division, pipeline.local(), pipeline.batcher(), transport);
         this.appender = new RetryingAppender(replica, pipeline.local(), sender, options.timing());
-        this.reader = new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
+        this.reader =
+                new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
         this.status = new LogStatusReader(division, options.clock(), membershipCheck);
         this.ratisMembership = new RatisMembership(division, transport, options.self());
@@ -124,7 +125,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     static RatisLog open(
-            RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskMonitor.DiskProbe diskProbe) {
+            RaftOptions options,
+            List<LogObserver> observers,
+            NodeVitals vitals,
+            Halt halt,
+            DiskMonitor.DiskProbe diskProbe) {
         // Ratis exits the process if its port is in use. Here that is a startup failure like any other.
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
@@ -132,7 +137,8 @@ public final class RatisLog implements ReplicatedLog {
         long incarnation = new SecureRandom().nextLong();
         Replica replica = new Replica(options.node(), incarnation, observers);
         AppendPipeline pipeline = AppendPipeline.of(options, incarnation, replica);
-        EntryPreprocessor entryPreprocessor = new EntryPreprocessor(options.clock(), vitals, pipeline.local(), replica, pipeline.forwarders());
+        EntryPreprocessor entryPreprocessor =
+                new EntryPreprocessor(options.clock(), vitals, pipeline.local(), replica, pipeline.forwarders());
         CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, entryPreprocessor, halt);
         try {
             NodeIdentity identity = new NodeIdentity(options);
@@ -149,8 +155,8 @@ public final class RatisLog implements ReplicatedLog {
                     server.getDivision(RaftSettings.group(options).getGroupId());
             membershipCheck.onStarted(division);
             WatchdogContext watchdogContext = new WatchdogContext(diskProbe, vitals, halt);
-            RatisLog log =
-                    new RatisLog(options, transport, server, division, machine, replica, pipeline, membershipCheck, watchdogContext);
+            RatisLog log = new RatisLog(
+                    options, transport, server, division, machine, replica, pipeline, membershipCheck, watchdogContext);
             log.watchdog.start();
             return log;
         } catch (LogStartException e) {

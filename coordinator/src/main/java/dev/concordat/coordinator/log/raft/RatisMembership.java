@@ -62,12 +62,15 @@ final class RatisMembership implements ClusterMembership {
 
     @Override
     public MembershipChange remove(String node, Runnable beforeRemoving) {
-        return new ChangeOperation(view -> new MembershipGoal.RemoveMember(node), RatisMembership::noOp, beforeRemoving).run();
+        return new ChangeOperation(view -> new MembershipGoal.RemoveMember(node), RatisMembership::noOp, beforeRemoving)
+                .run();
     }
 
     @Override
     public MembershipChange transferLeadership(String node) {
-        return new ChangeOperation(view -> new MembershipGoal.MakeLeader(node), RatisMembership::noOp, RatisMembership::noOp).run();
+        return new ChangeOperation(
+                        view -> new MembershipGoal.MakeLeader(node), RatisMembership::noOp, RatisMembership::noOp)
+                .run();
     }
 
     /**
@@ -104,7 +107,8 @@ final class RatisMembership implements ClusterMembership {
                 .map(member -> division.getRaftConf().getPeer(RaftPeerId.valueOf(member.node())))
                 .filter(Objects::nonNull)
                 .toList();
-        try (RaftAdminClient admin = new RaftAdminClient(division.getGroup().getGroupId(), transport, TRANSFER_TIMEOUT)) {
+        try (RaftAdminClient admin =
+                new RaftAdminClient(division.getGroup().getGroupId(), transport, TRANSFER_TIMEOUT)) {
             for (RaftPeer follower : followers) {
                 if (filter.isEligible(admin, follower)) {
                     admin.transferLeadership(self, follower.getId().toString(), TRANSFER_TIMEOUT);
@@ -148,7 +152,8 @@ final class RatisMembership implements ClusterMembership {
         }
 
         MembershipChange run() {
-            try (RaftAdminClient admin = new RaftAdminClient(division.getGroup().getGroupId(), transport, CHANGE_TIMEOUT)) {
+            try (RaftAdminClient admin =
+                    new RaftAdminClient(division.getGroup().getGroupId(), transport, CHANGE_TIMEOUT)) {
                 while (!deadline.isExpired()) {
                     @Nullable MembershipChange result = step(admin);
                     if (result != null) {
@@ -181,7 +186,8 @@ final class RatisMembership implements ClusterMembership {
                 return stepUnconfirmed || changed ? null : new MembershipChange.Refused(lastStatus);
             } catch (IOException e) {
                 // The leader is gone, or stepped down with the step in its log. The next leader shows the result.
-                lastStatus = "the leader " + leader.getId() + " did not respond, so the result of the last step is unknown";
+                lastStatus =
+                        "the leader " + leader.getId() + " did not respond, so the result of the last step is unknown";
                 stepUnconfirmed = true;
                 return null;
             }
@@ -214,14 +220,18 @@ final class RatisMembership implements ClusterMembership {
                 case MembershipStep.GiveUp giveUp -> new MembershipChange.Unfinished(giveUp.reason());
                 case MembershipStep.Refuse refuse -> new MembershipChange.Refused(refuse.reason());
                 case MembershipStep.Absent absent ->
-                    changed || stepUnconfirmed ? confirm(admin, leader, view) : new MembershipChange.NotMember(nodeName());
+                    changed || stepUnconfirmed
+                            ? confirm(admin, leader, view)
+                            : new MembershipChange.NotMember(nodeName());
                 case MembershipStep.Reached reached -> confirm(admin, leader, view);
             };
         }
 
         private static String describeWait(RaftAdminClient admin, RaftPeer leader) {
             try {
-                return admin.queryMembership(leader).map(MembershipView::describeWait).orElse("");
+                return admin.queryMembership(leader)
+                        .map(MembershipView::describeWait)
+                        .orElse("");
             } catch (IOException unreachable) {
                 return "";
             }

@@ -47,7 +47,8 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
     /** Counts connections, so that of many requests that fail together only the first one reconnects. */
     private final AtomicLong connectionGeneration = new AtomicLong();
 
-    RatisRelay(RaftServer.Division division, CoordinatorStateMachine machine, RaftTransport transport, Executor executor) {
+    RatisRelay(
+            RaftServer.Division division, CoordinatorStateMachine machine, RaftTransport transport, Executor executor) {
         this.division = division;
         this.machine = machine;
         this.executor = executor;
@@ -99,9 +100,11 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
         Deadline deadline = Deadline.after(timeout);
         while (true) {
             try {
-                return reply.get(deadline.remainingAtMost(Duration.ofMillis(500)).toNanos(), TimeUnit.NANOSECONDS);
+                return reply.get(
+                        deadline.remainingAtMost(Duration.ofMillis(500)).toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException timedOut) {
-                if (deadline.isExpired() || !leader.getId().equals(division.getInfo().getLeaderId())) {
+                if (deadline.isExpired()
+                        || !leader.getId().equals(division.getInfo().getLeaderId())) {
                     throw timedOut;
                 }
             }

@@ -82,7 +82,8 @@ final class RetryingAppender {
         }
     }
 
-    private static boolean tryAwaitReplies(Replica.PendingAppend pending, Duration timeout) throws InterruptedException {
+    private static boolean tryAwaitReplies(Replica.PendingAppend pending, Duration timeout)
+            throws InterruptedException {
         try {
             pending.replies().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
@@ -97,7 +98,8 @@ final class RetryingAppender {
      * Waits for this node to apply an entry that the leader has applied. That happens unless this node is partitioned
      * or receives a snapshot instead.
      */
-    private static List<Reply> awaitReplies(Replica.PendingAppend pending, Deadline deadline) throws InterruptedException {
+    private static List<Reply> awaitReplies(Replica.PendingAppend pending, Deadline deadline)
+            throws InterruptedException {
         try {
             return pending.replies().get(deadline.remaining().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {

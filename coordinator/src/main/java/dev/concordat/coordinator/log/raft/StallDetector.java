@@ -89,7 +89,8 @@ final class StallDetector {
         String duration = " for " + worst + " checks, a second apart";
         @Nullable Sample latest = previous;
         if (worst == unflushed && latest != null) {
-            return "entries " + (latest.flushed() + 1) + " to " + latest.last() + " have not reached the disk" + duration;
+            return "entries " + (latest.flushed() + 1) + " to " + latest.last() + " have not reached the disk"
+                    + duration;
         }
         if (worst == unapplied && latest != null) {
             return "entries " + (latest.applied() + 1) + " to " + latest.committed() + " are committed and not applied"

@@ -160,7 +160,9 @@ final class Watchdog implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Stream.of(samplingLoop, evaluationLoop, heapLoop).filter(Objects::nonNull).forEach(Loop::close);
+        Stream.of(samplingLoop, evaluationLoop, heapLoop)
+                .filter(Objects::nonNull)
+                .forEach(Loop::close);
         if (replication != null) {
             replication.close();
         }

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.web.overload;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.web.problem.ProblemAdvice;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
-import dev.concordat.coordinator.web.request.FilterOrder;
 import dev.concordat.coordinator.web.request.BufferedRequest;
+import dev.concordat.coordinator.web.request.FilterOrder;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -68,7 +68,8 @@ final class AdmissionFilter extends OncePerRequestFilter {
      * while waiting for more would block each other.
      */
     private static int permitsFor(HttpServletRequest request) {
-        return request instanceof BufferedRequest buffered && request.getServletPath().equals(COMMITS)
+        return request instanceof BufferedRequest buffered
+                        && request.getServletPath().equals(COMMITS)
                 ? Math.min(1 + buffered.body().length / BYTES_PER_PERMIT, AdmissionLimiter.MAX_PERMITS_PER_REQUEST)
                 : 1;
     }

@@ -61,7 +61,8 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
     /** Records that the current thread's request was rejected with the given {@code Retry-After} seconds. */
     void onRejected(Request request, String seconds) {
         if (!STARTER_USER_AGENT.equals(request.getHeader(HttpHeaders.USER_AGENT))) {
-            pendingDelay.set(Math.min(schedule.recordRejection(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
+            pendingDelay.set(Math.min(
+                    schedule.recordRejection(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
         }
     }
 

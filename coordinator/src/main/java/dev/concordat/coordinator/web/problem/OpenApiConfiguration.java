@@ -39,7 +39,8 @@ class OpenApiConfiguration {
                             + " abort are idempotent and always return the same result."));
             api.setServers(List.of(new Server().url("http://127.0.0.1:8700").description("a single local node")));
             api.getComponents().addSchemas(PROBLEM, problem());
-            api.getPaths().values().forEach(path -> path.readOperations().forEach(OpenApiConfiguration::addProblemResponse));
+            api.getPaths().values().forEach(path -> path.readOperations()
+                    .forEach(OpenApiConfiguration::addProblemResponse));
             sort(api);
         };
     }

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.web.problem;
 
 import dev.concordat.coordinator.runtime.IndeterminateException;
-import dev.concordat.coordinator.runtime.LevelTooLowException;
 import dev.concordat.coordinator.runtime.InsufficientSpaceException;
+import dev.concordat.coordinator.runtime.LevelTooLowException;
 import dev.concordat.coordinator.runtime.OverloadedException;
 import dev.concordat.coordinator.runtime.RecentlyRestoredException;
 import dev.concordat.coordinator.runtime.ShuttingDownException;

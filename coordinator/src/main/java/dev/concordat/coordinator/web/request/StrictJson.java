@@ -65,7 +65,9 @@ public final class StrictJson {
             throw Problem.INVALID_REQUEST.because("The body is not UTF-8.");
         } catch (JacksonException malformed) {
             var location = malformed.getLocation();
-            String position = location == null ? "" : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
+            String position = location == null
+                    ? ""
+                    : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
             throw Problem.INVALID_REQUEST.because(
                     "The body is not one well-formed JSON object without repeated keys" + position + ".");
         }

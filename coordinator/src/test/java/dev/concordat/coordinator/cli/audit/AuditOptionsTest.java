@@ -131,8 +131,8 @@ class AuditOptionsTest {
         assertThat(AuditOptions.parse(List.of(COORDINATOR, DATABASE, "--token-file=t"), new AuditArguments.ForLost())
                         .tokenFile())
                 .isEqualTo("t");
-        assertThatThrownBy(() ->
-                        AuditOptions.parse(List.of(COORDINATOR, DATABASE, "--settle=PT1S"), new AuditArguments.ForLost()))
+        assertThatThrownBy(() -> AuditOptions.parse(
+                        List.of(COORDINATOR, DATABASE, "--settle=PT1S"), new AuditArguments.ForLost()))
                 .hasMessageContaining("no argument --settle");
     }
 
@@ -186,7 +186,8 @@ class AuditOptionsTest {
 
     @Test
     void drainedNeedsNoDatabase() {
-        AuditOptions auditOptions = AuditOptions.parse(List.of(COORDINATOR, "--quiet=2s"), new AuditArguments.ForDrained());
+        AuditOptions auditOptions =
+                AuditOptions.parse(List.of(COORDINATOR, "--quiet=2s"), new AuditArguments.ForDrained());
 
         assertThat(auditOptions.databases()).isEmpty();
         assertThat(auditOptions.quiet()).isEqualTo(Duration.ofSeconds(2));

@@ -206,8 +206,10 @@ class DatabaseReaderIT {
                 copy.promote();
 
                 assertThat(ofCopy.readRecent(HOUR).server().server())
-                        .isNotEqualTo(
-                                reader(original, SMALL).readRecent(HOUR).server().server());
+                        .isNotEqualTo(reader(original, SMALL)
+                                .readRecent(HOUR)
+                                .server()
+                                .server());
             }
         }
     }

@@ -115,7 +115,9 @@ class MySqlReaderIT {
 
     @Test
     void reportsAMissingFence() {
-        assertThat(reader(MySqlServer.shared().createDatabase()).readRecent(HOUR).hasFence())
+        assertThat(reader(MySqlServer.shared().createDatabase())
+                        .readRecent(HOUR)
+                        .hasFence())
                 .isFalse();
     }
 

@@ -3,12 +3,12 @@ package dev.concordat.coordinator.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.cli.audit.rules.AuditRules;
 import dev.concordat.coordinator.cli.audit.rules.BranchName;
 import dev.concordat.coordinator.cli.audit.rules.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.rules.Evidence;
 import dev.concordat.coordinator.cli.audit.rules.FenceRow;
 import dev.concordat.coordinator.cli.audit.rules.ParticipantDatabases;
-import dev.concordat.coordinator.cli.audit.rules.AuditRules;
 import dev.concordat.coordinator.cli.audit.rules.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.rules.PurgeHorizon;

@@ -53,7 +53,8 @@ class ClusterClientTest {
     /** Sends the replies in order, and repeats the last one indefinitely. */
     private void respond(HttpExchange exchange, StubResponse... replies) throws IOException {
         long before = requests.size();
-        requests.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+        requests.add(
+                exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
         StubResponse stubResponse = replies[(int) Math.min(before, replies.length - 1)];
         byte[] body = stubResponse.body().getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(stubResponse.status(), body.length);
@@ -72,13 +73,15 @@ class ClusterClientTest {
 
     @Test
     void readsATransactionWithFieldsOfANewerVersion() {
-        assertThat(with(null, node(new StubResponse(200, VIEW))).transaction(ID)).satisfies(response -> {
-            assertThat(response.isProblem()).isFalse();
-            assertThat(TransactionReader.view(response.body()).decision()).isEqualTo("commit");
-            assertThat(TransactionReader.view(response.body()).branches())
-                    .singleElement()
-                    .satisfies(branch -> assertThat(branch.state()).isEqualTo("prepared"));
-        });
+        assertThat(with(null, node(new StubResponse(200, VIEW))).transaction(ID))
+                .satisfies(response -> {
+                    assertThat(response.isProblem()).isFalse();
+                    assertThat(TransactionReader.view(response.body()).decision())
+                            .isEqualTo("commit");
+                    assertThat(TransactionReader.view(response.body()).branches())
+                            .singleElement()
+                            .satisfies(branch -> assertThat(branch.state()).isEqualTo("prepared"));
+                });
     }
 
     @Test
@@ -111,7 +114,8 @@ class ClusterClientTest {
         assertThatThrownBy(() -> with(null, node(new StubResponse(404, "{}"))).transaction(ID))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining("No coordinator answers");
-        assertThatThrownBy(() -> with(null, node(new StubResponse(200, "<html>"))).transaction(ID))
+        assertThatThrownBy(
+                        () -> with(null, node(new StubResponse(200, "<html>"))).transaction(ID))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining("not JSON");
     }
@@ -147,7 +151,8 @@ class ClusterClientTest {
                 VIEW.replace("01M7Z66XP0TCR9DVA21MSKNSQF", "01M7Z66XP0TCR9DVA21MSKNSQG"),
                 VIEW.replace("\"branch\":\"1\"", "\"branch\":\"1;reboot\""),
                 VIEW.replace("bank-a", "bank a"))) {
-            assertThatThrownBy(() -> with(null, node(new StubResponse(200, malformed))).transaction(ID))
+            assertThatThrownBy(() ->
+                            with(null, node(new StubResponse(200, malformed))).transaction(ID))
                     .isInstanceOf(ClientFailure.class)
                     .hasMessageContaining("cannot be read");
             requests.clear();
@@ -172,7 +177,8 @@ class ClusterClientTest {
         String page = "{\"items\":[" + VIEW + "],\"next\":\"01M7Z66XP0TCR9DVA21MSKNSQF\"}";
         StubResponse nothing = new StubResponse(200, "{\"items\":[]}");
 
-        var listing = with(null, node(nothing, nothing, new StubResponse(200, page))).decided(ID.createdAt());
+        var listing =
+                with(null, node(nothing, nothing, new StubResponse(200, page))).decided(ID.createdAt());
 
         assertThat(listing.views()).hasSize(TransactionReader.MAX_COMMITTED / 500);
         assertThat(listing.truncated()).isTrue();
@@ -182,7 +188,8 @@ class ClusterClientTest {
     void readsDecidedTransactionsPageByPage() {
         String page = "{\"items\":[" + VIEW + "],\"next\":\"01M7Z66XP0TCR9DVA21MSKNSQF\"}";
         String last = "{\"items\":[" + VIEW + "]}";
-        URI node = node(new StubResponse(200, page), new StubResponse(200, last), new StubResponse(200, "{\"items\":[]}"));
+        URI node =
+                node(new StubResponse(200, page), new StubResponse(200, last), new StubResponse(200, "{\"items\":[]}"));
 
         var listing = with(null, node).decided(ID.createdAt());
 

@@ -65,9 +65,10 @@ class CallbackSocketTest {
 
     @Test
     void droppedPlainConnectionIsNoResponseAndMentionsNoCertificate() {
-        assertThat(call()).isInstanceOfSatisfying(CallResult.NoAnswer.class, noResponse -> assertThat(noResponse.reason())
-                .startsWith("the connection broke")
-                .doesNotContain("certificate"));
+        assertThat(call())
+                .isInstanceOfSatisfying(CallResult.NoAnswer.class, noResponse -> assertThat(noResponse.reason())
+                        .startsWith("the connection broke")
+                        .doesNotContain("certificate"));
     }
 
     @Test

@@ -28,7 +28,8 @@ class AppendAttemptTest {
 
     @Test
     void notLeaderIsRefusedWhenTheEntryNeverReachedTheLog() {
-        assertThat(of(new NotLeaderException(MEMBER, null, List.of()), false)).isInstanceOf(AppendAttempt.Refused.class);
+        assertThat(of(new NotLeaderException(MEMBER, null, List.of()), false))
+                .isInstanceOf(AppendAttempt.Refused.class);
     }
 
     @Test

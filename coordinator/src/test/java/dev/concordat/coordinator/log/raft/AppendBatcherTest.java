@@ -172,7 +172,8 @@ class AppendBatcherTest {
     }
 
     private void succeed(int index) {
-        responses.get(index)
+        responses
+                .get(index)
                 .complete(RaftClientReply.newBuilder()
                         .setRequest(sent.get(index))
                         .setSuccess()
@@ -180,7 +181,8 @@ class AppendBatcherTest {
     }
 
     private void refuse(int index) {
-        responses.get(index)
+        responses
+                .get(index)
                 .complete(RaftClientReply.newBuilder()
                         .setRequest(sent.get(index))
                         .setException(new StateMachineException("no room"))

@@ -96,8 +96,9 @@ class ForwardedEntryTest {
             cluster.startAll();
             raiseLevel(cluster);
             String leader = cluster.leader();
-            List<String> followers =
-                    cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+            List<String> followers = cluster.nodes().stream()
+                    .filter(node -> !node.equals(leader))
+                    .toList();
             Map<TransactionId, CompletableFuture<List<Reply>>> appended = new LinkedHashMap<>();
             for (int i = 0; i < EACH * 4; i++) {
                 TransactionId id = Samples.id(i);

@@ -28,7 +28,9 @@ class ForwardingTrackerTest {
 
         assertThat(forwardingTracker.isRecent(N2)).isFalse();
         assertThat(forwardingTracker.isRecent(N3)).isTrue();
-        assertThat(forwardingTracker.hasRecentTransactions()).as("a lease is no work").isFalse();
+        assertThat(forwardingTracker.hasRecentTransactions())
+                .as("a lease is no work")
+                .isFalse();
     }
 
     @Test

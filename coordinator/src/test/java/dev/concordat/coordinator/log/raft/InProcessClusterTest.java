@@ -268,7 +268,8 @@ class InProcessClusterTest {
 
     private static <T> T await(CompletableFuture<T> call) {
         try {
-            return call.orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            return call.orTimeout(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof LogException failure) {
                 throw failure;

@@ -117,7 +117,8 @@ class MutualTlsTest {
 
         assertThat(UntrustedClient.values()).allSatisfy(untrustedClient -> {
             assertThatThrownBy(() -> query(leader, untrustedClient.context())).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> append(leader, untrustedClient.context(), 2)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> append(leader, untrustedClient.context(), 2))
+                    .isInstanceOf(IOException.class);
         });
         assertThat(transactions(leader)).isEqualTo(2);
     }
@@ -129,13 +130,15 @@ class MutualTlsTest {
         nodes().join("n4");
         ClusterMembership members = nodes().log(nodes().leader()).membership();
 
-        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {})).isInstanceOf(MembershipChange.Unfinished.class);
+        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {}))
+                .isInstanceOf(MembershipChange.Unfinished.class);
         assertThat(nodes().log("n4").applied().table().byId()).isEmpty();
 
         nodes().stop("n4");
         certify("n4");
         nodes().start("n4");
-        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(members.addOrUpdate(nodes().memberSpec("n4", true), () -> {}))
+                .isEqualTo(new MembershipChange.Done(true));
     }
 
     /** Simulates a CA rotation: nodes that keep running accept the new CA and reject the old one. */

@@ -73,7 +73,8 @@ class RatisMembershipTest {
         AppendLoad.appendRange(cluster().log("n1"), 0, 20);
         cluster().join("n2");
 
-        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n2", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n2", true), () -> {}))
+                .isEqualTo(new MembershipChange.Done(true));
 
         awaitTransactions("n2", 20);
         assertThat(voters("n1")).containsExactly("n1", "n2");
@@ -88,7 +89,8 @@ class RatisMembershipTest {
         cluster().log("n1").takeSnapshot();
         cluster().join("n2");
 
-        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n2", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n2", true), () -> {}))
+                .isEqualTo(new MembershipChange.Done(true));
 
         awaitTransactions("n2", 200);
         assertThat(cluster().halts).isEmpty();
@@ -132,7 +134,8 @@ class RatisMembershipTest {
 
         awaitTransactions("n4", 10);
         assertThat(role("n4")).isEqualTo(LogStatus.RaftRole.LISTENER);
-        assertThat(member("n4").addOrUpdate(cluster().memberSpec("n4", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(member("n4").addOrUpdate(cluster().memberSpec("n4", true), () -> {}))
+                .isEqualTo(new MembershipChange.Done(true));
         assertThat(voters(next)).hasSize(4).contains("n4");
         assertThat(cluster().halts).isEmpty();
     }
@@ -145,7 +148,8 @@ class RatisMembershipTest {
         String leader = cluster().leader();
         assertThat(member(leader).transferLeadership("n1")).isInstanceOf(MembershipChange.Done.class);
 
-        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n4", false), () -> {})).isEqualTo(new MembershipChange.Done(true));
+        assertThat(member("n1").addOrUpdate(cluster().memberSpec("n4", false), () -> {}))
+                .isEqualTo(new MembershipChange.Done(true));
         Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> role("n4") == LogStatus.RaftRole.LISTENER);
         cluster().crash("n1");
 
@@ -174,7 +178,9 @@ class RatisMembershipTest {
                 .filter(deadline -> deadline instanceof MembershipChange.Done)
                 .count();
         // A majority without n1 may have confirmed the second change.
-        Awaitility.await().atMost(InProcessCluster.TIMEOUT).until(() -> members("n1").size() == 3 + done);
+        Awaitility.await()
+                .atMost(InProcessCluster.TIMEOUT)
+                .until(() -> members("n1").size() == 3 + done);
     }
 
     @SequentialInClass
@@ -184,8 +190,10 @@ class RatisMembershipTest {
         // Nothing listens at n2's address, so the leader waits for it.
         ClusterMembership.MemberSpec unreachable = new ClusterMembership.MemberSpec("n2", ClosedPort.ADDRESS, true);
         CountDownLatch begun = new CountDownLatch(1);
-        CompletableFuture<MembershipChange> first = later(() -> member("n1").addOrUpdate(unreachable, begun::countDown));
-        assertThat(begun.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        CompletableFuture<MembershipChange> first =
+                later(() -> member("n1").addOrUpdate(unreachable, begun::countDown));
+        assertThat(begun.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
 
         Awaitility.await().atMost(Duration.ofSeconds(8)).untilAsserted(() -> assertThat(
                         member("n1").addOrUpdate(cluster().memberSpec("n3", true), () -> {}))

@@ -64,7 +64,8 @@ class ReplacementTest {
         assertThat(done(() -> cluster.log(requested).membership().remove(victim, () -> {})))
                 .isTrue();
         cluster.join(next);
-        assertThat(done(() -> cluster.log(requested).membership().addOrUpdate(cluster.memberSpec(next, true), () -> {})))
+        assertThat(done(() ->
+                        cluster.log(requested).membership().addOrUpdate(cluster.memberSpec(next, true), () -> {})))
                 .isTrue();
     }
 
@@ -72,7 +73,8 @@ class ReplacementTest {
     private static boolean done(Supplier<MembershipChange> change) {
         for (int i = 0; i < 3; i++) {
             MembershipChange deadline = change.get();
-            if (deadline instanceof MembershipChange.Done || (i > 0 && deadline instanceof MembershipChange.NotMember)) {
+            if (deadline instanceof MembershipChange.Done
+                    || (i > 0 && deadline instanceof MembershipChange.NotMember)) {
                 return true;
             }
             System.out.println("asked again after " + deadline);

@@ -91,7 +91,8 @@ class SnapshotWriterTest {
             return null;
         });
         Thread.ofPlatform().start(write);
-        assertThat(requested.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(requested.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         FutureTask<Void> installation = new FutureTask<>(() -> {
             writer.install(this::load);
             return null;

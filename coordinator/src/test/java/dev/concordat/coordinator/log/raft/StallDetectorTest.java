@@ -19,7 +19,8 @@ class StallDetectorTest {
 
     @Test
     void entriesThatDoNotReachTheDiskAreSuspectAndThenStuck() {
-        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK, i -> open(9, 7, 7, 7))).isInstanceOf(Progress.Suspect.class);
+        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK, i -> open(9, 7, 7, 7)))
+                .isInstanceOf(Progress.Suspect.class);
         assertThat(policy.evaluate(open(9, 7, 7, 7)))
                 .isEqualTo(
                         new Progress.Stuck("entries 8 to 9 have not reached the disk for 10 checks, a second apart"));
@@ -38,7 +39,8 @@ class StallDetectorTest {
             policy.recordAppliedCommands(check / 3);
             assertThat(policy.evaluate(open(9, 9, 9, 4))).isInstanceOf(Progress.Moving.class);
         }
-        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK, i -> open(9, 9, 9, 4))).isInstanceOf(Progress.Stuck.class);
+        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK, i -> open(9, 9, 9, 4)))
+                .isInstanceOf(Progress.Stuck.class);
     }
 
     @Test
@@ -51,7 +53,8 @@ class StallDetectorTest {
         after(StallDetector.CHECKS_UNTIL_STUCK, i -> open(9, 7, 7, 7));
 
         assertThat(policy.evaluate(open(9, 8, 7, 7))).isInstanceOf(Progress.Moving.class);
-        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK - 1, i -> open(9, 8, 7, 7))).isInstanceOf(Progress.Suspect.class);
+        assertThat(after(StallDetector.CHECKS_UNTIL_STUCK - 1, i -> open(9, 8, 7, 7)))
+                .isInstanceOf(Progress.Suspect.class);
     }
 
     @Test

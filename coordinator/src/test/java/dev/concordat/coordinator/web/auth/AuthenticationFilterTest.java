@@ -3,10 +3,10 @@ package dev.concordat.coordinator.web.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.security.AccessRules;
-import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.security.TokenAuthenticator;
 import dev.concordat.coordinator.security.TokenUnverifiableException;
 import dev.concordat.coordinator.web.problem.HistoryLink;
 import dev.concordat.coordinator.web.problem.ProblemWriter;

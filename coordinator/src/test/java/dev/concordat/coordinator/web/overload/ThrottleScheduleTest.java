@@ -14,7 +14,9 @@ class ThrottleScheduleTest {
     private final ThrottleSchedule turns = new ThrottleSchedule();
 
     private long[] takeAtOnce(int refusals, long now) {
-        return LongStream.range(0, refusals).map(i -> turns.recordRejection(now)).toArray();
+        return LongStream.range(0, refusals)
+                .map(i -> turns.recordRejection(now))
+                .toArray();
     }
 
     @ParameterizedTest
@@ -61,9 +63,12 @@ class ThrottleScheduleTest {
         takeAtOnce(100 * ThrottleSchedule.PER_SECOND, 0);
 
         assertThat(LongStream.of(takeAtOnce(1_000, 0)))
-                .allMatch(wait -> wait >= ThrottleSchedule.MAX_DELAY_NANOS * 3 / 4 && wait <= ThrottleSchedule.MAX_DELAY_NANOS)
+                .allMatch(wait ->
+                        wait >= ThrottleSchedule.MAX_DELAY_NANOS * 3 / 4 && wait <= ThrottleSchedule.MAX_DELAY_NANOS)
                 .anyMatch(wait -> wait < ThrottleSchedule.MAX_DELAY_NANOS * 13 / 16)
                 .anyMatch(wait -> wait > ThrottleSchedule.MAX_DELAY_NANOS * 15 / 16);
-        assertThat(turns.recordRejection(3 * SECOND)).as("soon after, they are forgotten").isZero();
+        assertThat(turns.recordRejection(3 * SECOND))
+                .as("soon after, they are forgotten")
+                .isZero();
     }
 }

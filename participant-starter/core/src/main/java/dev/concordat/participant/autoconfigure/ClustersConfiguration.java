@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.ClusterMonitor;
@@ -9,6 +8,7 @@ import dev.concordat.participant.internal.cluster.ClustersProperties;
 import dev.concordat.participant.internal.cluster.ConfiguredClusters;
 import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import io.micrometer.observation.ObservationRegistry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
@@ -16,6 +15,7 @@ import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcess
 import dev.concordat.participant.internal.initiator.UnconfiguredTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
@@ -46,9 +46,13 @@ class ConcordatAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     Identity concordatIdentity(
-            ConcordatProperties properties, Environment environment, ObjectProvider<EnlistmentStatus> enlistmentStatus) {
+            ConcordatProperties properties,
+            Environment environment,
+            ObjectProvider<EnlistmentStatus> enlistmentStatus) {
         return IdentitySettings.of(
-                properties, environment.getProperty("spring.application.name"), () -> hasNoParticipatingDatabase(enlistmentStatus));
+                properties,
+                environment.getProperty("spring.application.name"),
+                () -> hasNoParticipatingDatabase(enlistmentStatus));
     }
 
     /** Whether all databases are embedded, as in the application's own tests. */
@@ -86,7 +90,9 @@ class ConcordatAutoConfiguration {
         if (identity.missingSetting() != null) {
             return new UnconfiguredTransactionTemplate(identity.missingSetting());
         }
-        if (properties.coordinator().urls().isEmpty() && !service.isSet() && hasNoParticipatingDatabase(enlistmentStatus)) {
+        if (properties.coordinator().urls().isEmpty()
+                && !service.isSet()
+                && hasNoParticipatingDatabase(enlistmentStatus)) {
             return new UnconfiguredTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
         }
         // Creating the client validates its settings, which must not wait for the first commit.

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -8,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
 import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.properties.FenceProperties;
 import java.time.Duration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;

@@ -1,19 +1,19 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.DeliveryProperties;
-import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
-import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.delivery.OrderDelivery;
 import dev.concordat.participant.internal.initiator.OwnBranches;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.ConversationDrain;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
+import dev.concordat.participant.internal.jdbc.datasource.OnDataSourceCondition;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LeaseTerms;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
+import dev.concordat.participant.internal.properties.DeliveryProperties;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.Lease;
@@ -100,8 +100,8 @@ class DeliveryConfiguration {
             Identity identity,
             ObjectProvider<EnlistmentStatus> enlistment) {
         Duration interval = properties.recovery().interval();
-        boolean unconfigured =
-                identity.missingSetting() != null || (properties.coordinator().urls().isEmpty() && !service.isSet());
+        boolean unconfigured = identity.missingSetting() != null
+                || (properties.coordinator().urls().isEmpty() && !service.isSet());
         if (unconfigured && enlistment.stream().anyMatch(EnlistmentStatus::hasNoParticipatingDatabase)) {
             return new ParticipantLifecycle(context, databases, contact, () -> {}, () -> null, () -> {}, interval);
         }
@@ -111,7 +111,9 @@ class DeliveryConfiguration {
         ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
         OrderDelivery.Settings settings = new OrderDelivery.Settings(
                 identity.participant(),
-                Stream.of(identity.instance(), identity.incarnation()).distinct().toList(),
+                Stream.of(identity.instance(), identity.incarnation())
+                        .distinct()
+                        .toList(),
                 identity.incarnation(),
                 properties.participant().leaseInterval(),
                 properties.participant().drain());
@@ -158,8 +160,8 @@ class DeliveryConfiguration {
             ParticipantLifecycle lifecycle, ConcordatProperties properties) {
         return refreshed -> lifecycle.ifRunning(orderDelivery -> {
             try {
-                String conflict =
-                        orderDelivery.awaitPersistentConflict(properties.participant().leaseTtl());
+                String conflict = orderDelivery.awaitPersistentConflict(
+                        properties.participant().leaseTtl());
                 if (conflict != null) {
                     throw new InvalidSettingException(
                             "The coordinators rejected this instance: " + conflict,
@@ -176,7 +178,9 @@ class DeliveryConfiguration {
     ConversationDrain concordatDraining(
             DataSourceRegistry dataSources, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
         return new ConversationDrain(
-                dataSources, properties.participant().drain(), () -> lifecycle.ifRunning(OrderDelivery::beforeWebServerStops));
+                dataSources,
+                properties.participant().drain(),
+                () -> lifecycle.ifRunning(OrderDelivery::beforeWebServerStops));
     }
 
     @Bean

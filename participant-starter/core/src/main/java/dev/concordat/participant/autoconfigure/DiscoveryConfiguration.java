@@ -1,10 +1,10 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.DiscoveryProperties;
-import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
 import dev.concordat.participant.internal.discovery.EtcdDiscoveryClient;
 import dev.concordat.participant.internal.discovery.EtcdRegistry;
 import dev.concordat.participant.internal.discovery.NodeSources;
+import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
+import dev.concordat.participant.internal.properties.DiscoveryProperties;
 import dev.concordat.participant.internal.settings.CoordinatorBundle;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.internal.discovery.Etcd;

@@ -30,7 +30,9 @@ final class IdentitySettings {
         String configuredInstance = properties.participant().instance();
         String random = UUID.randomUUID().toString();
         String instance = configuredInstance == null ? random : configuredInstance;
-        String incarnation = configuredInstance == null ? random : configuredInstance + "." + random.substring(0, INCARNATION_SUFFIX_LENGTH);
+        String incarnation = configuredInstance == null
+                ? random
+                : configuredInstance + "." + random.substring(0, INCARNATION_SUFFIX_LENGTH);
         try {
             return new Identity(owner(properties, applicationName), instance, incarnation, null);
         } catch (InvalidSettingException e) {
@@ -38,7 +40,10 @@ final class IdentitySettings {
                 throw e;
             }
             return new Identity(
-                    new Gid.Owner(properties.clusterId(), PLACEHOLDER_NAME), instance, incarnation, e.getMessage() + " " + e.remedy());
+                    new Gid.Owner(properties.clusterId(), PLACEHOLDER_NAME),
+                    instance,
+                    incarnation,
+                    e.getMessage() + " " + e.remedy());
         }
     }
 

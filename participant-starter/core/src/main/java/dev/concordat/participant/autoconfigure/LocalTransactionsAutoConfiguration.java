@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.IndependentPackagesProperties;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.IndependentSessionListener;
 import dev.concordat.participant.internal.context.LocalTransactions;
@@ -10,6 +9,7 @@ import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.SharedJpaConnections;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
+import dev.concordat.participant.internal.properties.IndependentPackagesProperties;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import javax.sql.DataSource;
@@ -71,7 +71,9 @@ class LocalTransactionsAutoConfiguration {
      */
     private static boolean participates(Object manager) {
         List<DataSource> dataSources = DataSourceFinder.of(manager);
-        return dataSources.isEmpty() ? !managesNonJdbcResource(manager) : dataSources.stream().anyMatch(DataSourceChain::enlists);
+        return dataSources.isEmpty()
+                ? !managesNonJdbcResource(manager)
+                : dataSources.stream().anyMatch(DataSourceChain::enlists);
     }
 
     private static boolean managesNonJdbcResource(Object manager) {

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.LockProperties;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.cluster.Clusters;
@@ -13,6 +12,7 @@ import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
 import dev.concordat.participant.internal.lock.CoordinatorWaitReporter;
 import dev.concordat.participant.internal.lock.IntegrationLockRegistry;
 import dev.concordat.participant.internal.lock.ShedLockProvider;
+import dev.concordat.participant.internal.properties.LockProperties;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.FencingTokens;
 import java.util.function.Supplier;

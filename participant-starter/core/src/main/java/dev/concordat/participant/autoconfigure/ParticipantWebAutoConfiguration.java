@@ -61,7 +61,8 @@ class ParticipantWebAutoConfiguration {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
         // Cached, because a bean lookup per request costs as much as the rest of the filter.
-        Supplier<@Nullable DataSourceRegistry> cachedRegistry = SingletonSupplier.ofNullable(dataSources::getIfAvailable);
+        Supplier<@Nullable DataSourceRegistry> cachedRegistry =
+                SingletonSupplier.ofNullable(dataSources::getIfAvailable);
         BranchContextFilter filter = new BranchContextFilter(
                 identity.participant(),
                 clusters,
@@ -75,8 +76,10 @@ class ParticipantWebAutoConfiguration {
                 },
                 identity.incarnation(),
                 new JdbcHolderLocator(
-                        identity.participant(), properties.participant().prepare(), cachedRegistry, () -> clusters.anyAvailable()
-                                .client()));
+                        identity.participant(),
+                        properties.participant().prepare(),
+                        cachedRegistry,
+                        () -> clusters.anyAvailable().client()));
         return registration(filter.withLocks(locks), FILTER_ORDER);
     }
 
@@ -107,8 +110,9 @@ class ParticipantWebAutoConfiguration {
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         SingletonSupplier<ParticipantLifecycle> cachedLifecycle = SingletonSupplier.of(lifecycle::getObject);
         FilterRegistrationBean<CallbackStatusFilter> registration =
-                new FilterRegistrationBean<>(new CallbackStatusFilter(CallbackProbe.USER_AGENT, status -> cachedLifecycle.obtain()
-                        .ifRunning(delivery -> delivery.onCallbackReceived(status))));
+                new FilterRegistrationBean<>(new CallbackStatusFilter(
+                        CallbackProbe.USER_AGENT,
+                        status -> cachedLifecycle.obtain().ifRunning(delivery -> delivery.onCallbackReceived(status))));
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
         registration.setUrlPatterns(CallbackServlet.PATHS);
         return registration;
@@ -136,7 +140,8 @@ class ParticipantWebAutoConfiguration {
                 identity.incarnation());
         return new ServletRegistrationBean<>(
                 new CallbackServlet(
-                        callbacks, () -> unconfigured && !cachedLifecycle.obtain().receivesCallbacks()),
+                        callbacks,
+                        () -> unconfigured && !cachedLifecycle.obtain().receivesCallbacks()),
                 CallbackServlet.PATHS.toArray(String[]::new));
     }
 }

@@ -1,8 +1,8 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.WritesOutsideProperties;
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.properties.WritesOutsideProperties;
 import dev.concordat.participant.internal.report.Participation;
 import dev.concordat.participant.internal.report.ParticipationReport;
 import dev.concordat.participant.internal.report.UnsupportedClients;
@@ -42,7 +42,8 @@ class ParticipationAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     OutsideWrites concordatOutsideWrites(WritesOutsideProperties properties, BeanFactory beans) {
-        List<String> applicationPackages = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+        List<String> applicationPackages =
+                AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
         return new OutsideWrites(properties.writesOutside(), new CallSites(applicationPackages), System::nanoTime);
     }
 

@@ -1,14 +1,14 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.tcc.ResolvedBranches;

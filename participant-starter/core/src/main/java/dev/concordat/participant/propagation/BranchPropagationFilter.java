@@ -104,8 +104,9 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                 .build();
         NonRedirectingConnector.CallMarker redirectState = new NonRedirectingConnector.CallMarker();
         return next.exchange(sent)
-                .contextWrite(context ->
-                        call.isEnlisted() ? context.put(NonRedirectingConnector.CallMarker.class, redirectState) : context)
+                .contextWrite(context -> call.isEnlisted()
+                        ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
+                        : context)
                 .flatMap(response -> recordResponse(call, response))
                 .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
                 .doOnCancel(() -> call.onNoResponse("the call was canceled"))

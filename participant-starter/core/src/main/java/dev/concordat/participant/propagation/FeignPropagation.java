@@ -1,7 +1,7 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import feign.Capability;
 import feign.Client;
@@ -65,7 +65,9 @@ public final class FeignPropagation implements Capability {
             throws IOException {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
         headers.keySet().removeIf(OutgoingCall::isRequestHeader);
-        headers.put(call.headerName(), List.of(honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header()));
+        headers.put(
+                call.headerName(),
+                List.of(honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header()));
         Response response;
         try {
             response = client.execute(
@@ -125,7 +127,12 @@ public final class FeignPropagation implements Capability {
             Map<String, Collection<String>> headers,
             boolean keepsBody) {
         return Request.create(
-                method, url, headers, keepsBody ? previous.body() : null, previous.charset(), previous.requestTemplate());
+                method,
+                url,
+                headers,
+                keepsBody ? previous.body() : null,
+                previous.charset(),
+                previous.requestTemplate());
     }
 
     private static @Nullable String first(Map<String, Collection<String>> headers, String name) {

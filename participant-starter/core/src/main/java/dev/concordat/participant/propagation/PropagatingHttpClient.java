@@ -71,7 +71,8 @@ public final class PropagatingHttpClient extends HttpClient {
             if (response != null) {
                 recordResponse(call, response);
             } else {
-                call.onNoResponse(thrown == null ? "no response" : thrown.getClass().getSimpleName());
+                call.onNoResponse(
+                        thrown == null ? "no response" : thrown.getClass().getSimpleName());
             }
         });
     }

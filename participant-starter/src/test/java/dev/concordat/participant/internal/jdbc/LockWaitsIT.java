@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LockWaitsIT {
 
-    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final Database database =
+            JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
     private final JdbcFixture fixture = new JdbcFixture(database);
 
     @BeforeAll

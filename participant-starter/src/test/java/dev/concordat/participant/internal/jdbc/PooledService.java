@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.internal.jdbc.database.Databases;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.CountingProxy;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -50,7 +50,9 @@ class PostgresTccStoreIT {
         jdbc.batchUpdate(
                 "insert into concordat_tcc " + TccStore.COLUMNS
                         + " values (?, ?, ?, 'main', 'debit', 'tried', '[]', 1)",
-                IntStream.range(0, BACKLOG).mapToObj(i -> store.keyParameters(key(i))).toList());
+                IntStream.range(0, BACKLOG)
+                        .mapToObj(i -> store.keyParameters(key(i)))
+                        .toList());
     }
 
     @AfterEach

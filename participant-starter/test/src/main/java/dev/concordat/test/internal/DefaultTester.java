@@ -78,7 +78,9 @@ final class DefaultTester implements ConcordatTester {
 
     @Override
     public List<TransactionView> transactions() {
-        return coordinator.transactions().views().stream().skip(earlierTransactionCount).toList();
+        return coordinator.transactions().views().stream()
+                .skip(earlierTransactionCount)
+                .toList();
     }
 
     @EventListener

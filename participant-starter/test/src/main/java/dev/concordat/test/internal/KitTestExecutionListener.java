@@ -35,7 +35,9 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
         if (isActive(test)) {
             Throwable failure = test.getTestException();
             if (failure != null) {
-                SetupDiagnostics.explain(failure).map(IllegalStateException::new).ifPresent(failure::addSuppressed);
+                SetupDiagnostics.explain(failure)
+                        .map(IllegalStateException::new)
+                        .ifPresent(failure::addSuppressed);
             }
             verifyNothingLeft(test.getApplicationContext());
         }

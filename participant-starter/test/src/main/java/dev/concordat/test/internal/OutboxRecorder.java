@@ -93,11 +93,13 @@ final class OutboxRecorder implements RelayHook, RecordedMessages {
     @Override
     public void verifyNoneLeft() {
         List<PublishedMessage> unused = published();
-        List<String> unpublished = stores().flatMap(store -> store.discard().stream()).toList();
+        List<String> unpublished =
+                stores().flatMap(store -> store.discard().stream()).toList();
         if (!unpublished.isEmpty()) {
-            throw new AssertionError("The test left " + unpublished.size() + " unpublished messages, which have been deleted: "
-                    + unpublished.subList(0, Math.min(unpublished.size(), 5))
-                    + ". Start the broker, or use @ConcordatTest(stubbedBrokers = true).");
+            throw new AssertionError(
+                    "The test left " + unpublished.size() + " unpublished messages, which have been deleted: "
+                            + unpublished.subList(0, Math.min(unpublished.size(), 5))
+                            + ". Start the broker, or use @ConcordatTest(stubbedBrokers = true).");
         }
     }
 

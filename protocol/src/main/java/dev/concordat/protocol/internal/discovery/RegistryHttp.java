@@ -34,7 +34,8 @@ public final class RegistryHttp {
 
         RejectedException(URI url, int status, String body) {
             super(url + " returned " + status + " "
-                    + body.substring(0, Math.min(MAX_BODY_EXCERPT, body.length())).strip());
+                    + body.substring(0, Math.min(MAX_BODY_EXCERPT, body.length()))
+                            .strip());
             this.status = status;
         }
 

@@ -92,7 +92,8 @@ public final class SettingsCheck {
                     .filter(setting -> isBound(entry, setting))
                     .findFirst()
                     .ifPresentOrElse(
-                            setting -> checkBoundEntry(entry, setting).ifPresent(findings::add), () -> unbound.add(entry));
+                            setting -> checkBoundEntry(entry, setting).ifPresent(findings::add),
+                            () -> unbound.add(entry));
         }
         Set<String> referenced = unbound.isEmpty() ? Set.of() : sources.referenced();
         unbound.stream()
@@ -181,7 +182,10 @@ public final class SettingsCheck {
                 .map(setting -> {
                     int distance = setting.distanceTo(key);
                     return Map.entry(
-                            setting, distance <= MAX_TYPO_DISTANCE || setting.resembles(key) ? distance : distance + UNRELATED_PENALTY);
+                            setting,
+                            distance <= MAX_TYPO_DISTANCE || setting.resembles(key)
+                                    ? distance
+                                    : distance + UNRELATED_PENALTY);
                 })
                 .min(Map.Entry.comparingByValue())
                 .orElseThrow()
@@ -196,7 +200,8 @@ public final class SettingsCheck {
                 .filter(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE
                         || (entry.isShared() ? setting.isPrefixOf(key) : setting.resembles(key)))
                 .toList();
-        boolean certain = !entry.isShared() && near.stream().anyMatch(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE);
+        boolean certain =
+                !entry.isShared() && near.stream().anyMatch(setting -> setting.distanceTo(key) <= MAX_TYPO_DISTANCE);
         return certain || (!near.isEmpty() && near.stream().noneMatch(this::isSetInSomeForm));
     }
 

@@ -27,7 +27,8 @@ final class UnitlessDuration {
         boolean fatal = defaultValue != null
                 && number % 1_000 != 0
                 && !NUMBER.matcher(defaultValue).matches()
-                && number * IMPLAUSIBLE_FACTOR <= DurationText.parse(defaultValue).toMillis();
+                && number * IMPLAUSIBLE_FACTOR
+                        <= DurationText.parse(defaultValue).toMillis();
         return Optional.of(new SettingFinding(
                 setting.name(),
                 number + " has no unit, so it means " + number + " milliseconds",

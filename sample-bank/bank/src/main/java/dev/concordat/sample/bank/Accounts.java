@@ -32,7 +32,8 @@ class Accounts {
     @Transactional
     void postEntry(TransactionHeader branch, int id, Money amount) {
         if (!accounts.add(id, amount.cents())) {
-            throw new ProblemException(accounts.existsById(id) ? insufficientFunds(id) : unknownAccount(Integer.toString(id)));
+            throw new ProblemException(
+                    accounts.existsById(id) ? insufficientFunds(id) : unknownAccount(Integer.toString(id)));
         }
         var key = new LedgerEntry.Key(
                 branch.transaction().value(), branch.branch().value());
@@ -64,7 +65,8 @@ class Accounts {
     }
 
     private static Money balance(int id, Optional<Account> account) {
-        return account.map(Account::balance).orElseThrow(() -> new ProblemException(unknownAccount(Integer.toString(id))));
+        return account.map(Account::balance)
+                .orElseThrow(() -> new ProblemException(unknownAccount(Integer.toString(id))));
     }
 
     /** Returns totals that are consistent across all banks that participate in the current global transaction. */

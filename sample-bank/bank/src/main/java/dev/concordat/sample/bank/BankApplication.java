@@ -1,9 +1,9 @@
 package dev.concordat.sample.bank;
 
+import dev.concordat.sample.AotCacheWarning;
 import dev.concordat.sample.LockTimeouts;
 import dev.concordat.sample.PreparedBranches;
 import dev.concordat.sample.ProblemAdvice;
-import dev.concordat.sample.AotCacheWarning;
 import dev.concordat.sample.StrictJson;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;

@@ -77,8 +77,7 @@ final class DemoScenario {
                     victim.start();
                     victim.awaitReady();
                     terminal.line("%s  %s is back %s"
-                            .formatted(
-                                    terminal.green("started"), victim.name(), terminal.dim("after " + watch.lap())));
+                            .formatted(terminal.green("started"), victim.name(), terminal.dim("after " + watch.lap())));
                 },
                 task -> Thread.ofPlatform().name("restart").start(task));
     }
@@ -93,7 +92,8 @@ final class DemoScenario {
 
     private boolean audit() {
         terminal.heading("Audit, read from the databases themselves");
-        boolean drained = waitFor(DRAIN_SECONDS, () -> stack.ledgers().prepared().isEmpty());
+        boolean drained =
+                waitFor(DRAIN_SECONDS, () -> stack.ledgers().prepared().isEmpty());
         Findings found = stack.ledgers().audit();
         ReplyCount counts = load.counts();
         Set<String> lost = new TreeSet<>(counts.acknowledged());

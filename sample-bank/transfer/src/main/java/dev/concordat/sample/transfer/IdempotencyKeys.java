@@ -33,7 +33,8 @@ class IdempotencyKeys {
 
     /** Stores the response to a request that moved no money. Does nothing if the attempt no longer owns the key. */
     void storeResponse(Claim.Owned claim, TransferResponse response) {
-        localTemplate.executeWithoutResult(status -> keys.storeResponse(claim.key(), claim.attempt(), response.status(), response.body()));
+        localTemplate.executeWithoutResult(
+                status -> keys.storeResponse(claim.key(), claim.attempt(), response.status(), response.body()));
     }
 
     private Claim tryClaim(String key, String request) {

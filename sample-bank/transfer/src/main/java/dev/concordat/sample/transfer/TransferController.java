@@ -70,7 +70,8 @@ class TransferController {
             return responses.refused(Problems.aborted("it timed out, or a branch was refused")
                     .withTransaction(e.transaction().value()));
         } catch (UnknownOutcomeException e) {
-            return responses.refused(Problems.outcomeUnknown().withTransaction(e.transaction().value()));
+            return responses.refused(
+                    Problems.outcomeUnknown().withTransaction(e.transaction().value()));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark;
 
-import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.CpuUsage;
+import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -41,7 +41,8 @@ final class Meter {
 
         Reading since(Reading before) {
             Map<String, Duration> spent = new TreeMap<>();
-            cpu.forEach((processName, time) -> spent.put(processName, time.minus(before.cpu().getOrDefault(processName, Duration.ZERO))));
+            cpu.forEach((processName, time) ->
+                    spent.put(processName, time.minus(before.cpu().getOrDefault(processName, Duration.ZERO))));
             return new Reading(spent, flushes - before.flushes());
         }
     }

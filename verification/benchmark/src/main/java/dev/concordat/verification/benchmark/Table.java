@@ -65,8 +65,9 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
 
     private static String cpuByProcess(List<Slice> slices) {
         return slices.getFirst().cpu().keySet().stream()
-                .map(processName -> String.format(Locale.ROOT, "%s %.2f", processName, median(slices, slice -> slice.cpu()
-                        .getOrDefault(processName, 0.0))))
+                .map(processName ->
+                        String.format(Locale.ROOT, "%s %.2f", processName, median(slices, slice -> slice.cpu()
+                                .getOrDefault(processName, 0.0))))
                 .collect(Collectors.joining(", "));
     }
 }

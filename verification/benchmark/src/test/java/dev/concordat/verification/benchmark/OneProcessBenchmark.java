@@ -24,7 +24,8 @@ class OneProcessBenchmark {
                 addCommon(subjects, first, second, one, stores);
                 subjects.add("Atomikos", () -> new Atomikos(first, second, stores));
                 subjects.add(
-                        "three coordinators", () -> new Concordat(first, second, subjects.register(new Coordinators(3))));
+                        "three coordinators",
+                        () -> new Concordat(first, second, subjects.register(new Coordinators(3))));
                 banks.compare("One process on PostgreSQL", subjects, settings);
             }
             try (MariaDbBanks banks = new MariaDbBanks(report);

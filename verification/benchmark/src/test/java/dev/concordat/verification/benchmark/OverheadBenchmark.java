@@ -57,7 +57,8 @@ class OverheadBenchmark {
                     .peek(bank -> bank.start())
                     .toList()
                     .forEach(bank -> bank.awaitReady());
-            System.out.println("warming up: " + runRound(atomicStack, true, WARM, WARMING) + runRound(plainStack, false, WARM, WARMING));
+            System.out.println("warming up: " + runRound(atomicStack, true, WARM, WARMING)
+                    + runRound(plainStack, false, WARM, WARMING));
             for (String clients : CLIENTS.split(",", -1)) {
                 compare(atomicStack, plainStack, Integer.parseInt(clients));
             }

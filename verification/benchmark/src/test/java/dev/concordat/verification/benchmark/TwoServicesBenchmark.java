@@ -31,12 +31,17 @@ class TwoServicesBenchmark {
                             "--concordat.participant.delivery=callback"));
             subjects.add(
                     "three coordinators",
-                    () -> prepared(subjects, "replicated", banks, subjects.register(new Coordinators(3)), Build.CURRENT));
+                    () -> prepared(
+                            subjects, "replicated", banks, subjects.register(new Coordinators(3)), Build.CURRENT));
             Build.baseline()
                     .ifPresent(other -> subjects.add(
                             "baseline version",
                             () -> prepared(
-                                    subjects, "baseline", banks, subjects.register(new Coordinators(1, other)), other)));
+                                    subjects,
+                                    "baseline",
+                                    banks,
+                                    subjects.register(new Coordinators(1, other)),
+                                    other)));
             banks.compare("Two services", subjects, settings);
         }
     }

@@ -64,7 +64,10 @@ class BookshopIT {
         branchUrl = gateway.urls().getFirst();
         branch = Shops.deployed("branch", sharedServers, ofBranch.settings(), branchUrl);
         shop = Shops.deployed(
-                "shop", sharedServers, new Deployment(Host.SHOP, "/shop/").settings(ClientConfiguration.class), branchUrl);
+                "shop",
+                sharedServers,
+                new Deployment(Host.SHOP, "/shop/").settings(ClientConfiguration.class),
+                branchUrl);
         checkout = shop.bean(Checkout.class);
         sales = shop.bean(Sales.class);
     }
@@ -166,7 +169,8 @@ class BookshopIT {
         for (int i = 0; i < 30; i++) {
             checkout.buy(() -> {
                 sales.sell(first + "-" + soldOf(first, shop));
-                shop.bean(BranchStoreClient.class).sell(first + "-" + soldOf(first, branch), BranchStoreClient.ClientKind.REST_CLIENT);
+                shop.bean(BranchStoreClient.class)
+                        .sell(first + "-" + soldOf(first, branch), BranchStoreClient.ClientKind.REST_CLIENT);
             });
         }
 
@@ -215,7 +219,8 @@ class BookshopIT {
                 .toList());
         assertAtomic(
                 () -> CompletableFuture.allOf(IntStream.range(0, 8)
-                                .mapToObj(i -> notices.runAsync(() -> calls.sell(book, BranchStoreClient.ClientKind.REST_CLIENT)))
+                                .mapToObj(i -> notices.runAsync(
+                                        () -> calls.sell(book, BranchStoreClient.ClientKind.REST_CLIENT)))
                                 .toArray(CompletableFuture<?>[]::new))
                         .join(),
                 book,
@@ -281,7 +286,8 @@ class BookshopIT {
 
         checkout.buy(() -> {
             sales.sell(book);
-            assertThatThrownBy(() -> shop.bean(BranchStoreClient.class).sellAndFail(book)).isInstanceOf(RuntimeException.class);
+            assertThatThrownBy(() -> shop.bean(BranchStoreClient.class).sellAndFail(book))
+                    .isInstanceOf(RuntimeException.class);
         });
 
         assertNothingPrepared();

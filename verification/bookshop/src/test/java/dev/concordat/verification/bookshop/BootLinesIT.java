@@ -131,7 +131,8 @@ class BootLinesIT {
                 .uri(url(line) + "/cases/{name}/{book}/{ending}", work, book, ending)
                 .retrieve()
                 .body(String.class);
-        await().atMost(ServiceProcess.LIMIT).until(() -> sharedServers.prepared().isEmpty());
+        await().atMost(ServiceProcess.LIMIT)
+                .until(() -> sharedServers.prepared().isEmpty());
         return String.valueOf(response);
     }
 

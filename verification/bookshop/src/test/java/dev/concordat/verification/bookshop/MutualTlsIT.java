@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.SharedServers;
-import dev.concordat.verification.support.TestCa;
-import dev.concordat.verification.support.TlsIdentity;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -63,7 +63,8 @@ class MutualTlsIT {
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> status("ops", "/actuator/health/readiness") == 200);
         // One service receives callbacks and the other one polls, so that both run over mutual TLS.
-        branch = new Shops("mtlsbranch", sharedServers, service("mtlsbranch", "concordat.participant.delivery=callback"));
+        branch = new Shops(
+                "mtlsbranch", sharedServers, service("mtlsbranch", "concordat.participant.delivery=callback"));
         shop = new Shops("mtlsshop", sharedServers, service("mtlsshop", "bookshop.branch=" + branch.url()));
     }
 

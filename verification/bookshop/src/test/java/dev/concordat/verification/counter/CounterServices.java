@@ -61,7 +61,9 @@ final class CounterServices implements AutoCloseable {
         settings.put("spring.datasource.url", counter.database().url());
         settings.put("spring.datasource.username", counter.database().user());
         settings.put("spring.datasource.password", counter.database().password());
-        settings.put("concordat.coordinator.urls", SharedServers.shared().coordinator().toString());
+        settings.put(
+                "concordat.coordinator.urls",
+                SharedServers.shared().coordinator().toString());
         settings.putAll(extra);
         return ServiceProcess.start(counter.participant(), jar, List.of(), settings, url, leash);
     }

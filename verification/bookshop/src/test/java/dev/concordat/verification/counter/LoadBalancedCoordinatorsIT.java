@@ -123,7 +123,9 @@ class LoadBalancedCoordinatorsIT {
                 "--concordat.security.token-file=" + tokens,
                 "--concordat.data-dir=" + tokens.resolveSibling(node));
         return new JavaProcess(
-                SharedServers.coordinator(node, arguments, url), Path.of("target/site-logs/balanced-" + node + ".log"), leash);
+                SharedServers.coordinator(node, arguments, url),
+                Path.of("target/site-logs/balanced-" + node + ".log"),
+                leash);
     }
 
     private static JavaProcess start(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.ServiceProcess;
-import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
@@ -107,7 +107,8 @@ class ReleasedVersionsIT {
             await().atMost(LIMIT).untilAsserted(() -> assertThat(
                             SharedServers.statuses(b.url(), counters.get(0).participant()))
                     .containsExactly("aborted"));
-            assertThat(SharedServers.statuses(b.url(), counters.get(1).participant())).isEmpty();
+            assertThat(SharedServers.statuses(b.url(), counters.get(1).participant()))
+                    .isEmpty();
 
             assertThat(current.call(choosesB, "/conversation", choosesDefault).get())
                     .isEqualTo(200);
@@ -143,8 +144,9 @@ class ReleasedVersionsIT {
                 }
             }
             for (CounterDatabase counter : counters) {
-                await().atMost(LIMIT).untilAsserted(() -> assertThat(SharedServers.statuses(coordinator, counter.participant()))
-                        .containsOnly("committed", "aborted"));
+                await().atMost(LIMIT)
+                        .untilAsserted(() -> assertThat(SharedServers.statuses(coordinator, counter.participant()))
+                                .containsOnly("committed", "aborted"));
             }
         }
     }

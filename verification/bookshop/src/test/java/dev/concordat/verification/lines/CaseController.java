@@ -21,7 +21,11 @@ public class CaseController {
     private final ApplicationAvailability availability;
 
     CaseController(
-            Checkout checkout, Sales sales, BranchStoreClient branchStoreClient, Notices notices, ApplicationAvailability availability) {
+            Checkout checkout,
+            Sales sales,
+            BranchStoreClient branchStoreClient,
+            Notices notices,
+            ApplicationAvailability availability) {
         this.checkout = checkout;
         this.shop = new Case.Shop(sales, branchStoreClient, notices);
         this.availability = availability;

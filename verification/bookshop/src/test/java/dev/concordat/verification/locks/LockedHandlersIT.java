@@ -28,7 +28,8 @@ class LockedHandlersIT {
 
     @AutoClose
     private final ConfigurableApplicationContext service = Applications.start(
-            Applications.settings("locked-handlers", SharedServers.shared().createDatabase("locked_handlers")), Stock.class);
+            Applications.settings("locked-handlers", SharedServers.shared().createDatabase("locked_handlers")),
+            Stock.class);
 
     private final Stock stock = service.getBean(Stock.class);
     private final GlobalTransactionTemplate template = service.getBean(GlobalTransactionTemplate.class);

@@ -19,7 +19,8 @@ import org.springframework.web.client.RestClient;
 class ShedLockProviderIT extends AbstractExtensibleLockProviderIntegrationTest {
 
     private final Ledgers ledgers;
-    private final RestClient coordinator = RestClient.create(SharedServers.shared().coordinator());
+    private final RestClient coordinator =
+            RestClient.create(SharedServers.shared().coordinator());
 
     ShedLockProviderIT(Ledgers ledgers) {
         this.ledgers = ledgers;

@@ -38,7 +38,8 @@ final class EventClient {
             connection.out.writeObject(eventMessage);
             connection.out.reset();
             connection.out.flush();
-            EventMessage.Response response = (EventMessage.Response) connection.in().readObject();
+            EventMessage.Response response =
+                    (EventMessage.Response) connection.in().readObject();
             idle.add(connection);
             if (response.refusal() != null) {
                 throw new IllegalArgumentException(response.refusal());

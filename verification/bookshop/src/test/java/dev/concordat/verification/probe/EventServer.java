@@ -141,7 +141,9 @@ final class EventServer implements AutoCloseable {
         if (journal == null) {
             throw new IllegalArgumentException("no run " + entry.run());
         }
-        return entry.note().enter(new ObservedRunRecorder(journal, process, killPoint -> reached(journal, "", killPoint, process)));
+        return entry.note()
+                .enter(new ObservedRunRecorder(
+                        journal, process, killPoint -> reached(journal, "", killPoint, process)));
     }
 
     /** Triggers the run's kill if it is due. The mark is empty unless the moment concerns one write. */

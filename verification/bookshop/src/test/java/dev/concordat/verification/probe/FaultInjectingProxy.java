@@ -59,7 +59,8 @@ final class FaultInjectingProxy implements AutoCloseable {
             case DIRECT -> service;
             case UNREACHABLE -> URI.create("http://127.0.0.1:" + CLOSED_PORT);
             case RESPONSE_LOST, BAD_GATEWAY, TWICE_FIRST, TWICE_SECOND ->
-                URI.create("http://127.0.0.1:" + PORT + "/" + networkFault + "/" + service.getAuthority() + service.getPath());
+                URI.create("http://127.0.0.1:" + PORT + "/" + networkFault + "/" + service.getAuthority()
+                        + service.getPath());
         };
     }
 

@@ -4,12 +4,12 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.History.View;
-import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.End;
-import dev.concordat.verification.probe.Step.WriteMethod;
+import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -128,7 +128,8 @@ class Interpreter {
         } else if (write.means().isOutside()) {
             writeWithoutTransaction(write, around, runRecorder);
         } else {
-            writes.write(write.store(), meansIn(around, write.means()), runRecorder.run(), mark(write, around, runRecorder));
+            writes.write(
+                    write.store(), meansIn(around, write.means()), runRecorder.run(), mark(write, around, runRecorder));
         }
     }
 
@@ -148,7 +149,8 @@ class Interpreter {
         Unit unit = runRecorder.open(around, Unit.Kind.LOCAL, "write by " + write.means());
         try {
             String mark = mark(write, unit, runRecorder);
-            LocalTransactionRunner.inside(write.store(), () -> writes.write(write.store(), write.means(), runRecorder.run(), mark));
+            LocalTransactionRunner.inside(
+                    write.store(), () -> writes.write(write.store(), write.means(), runRecorder.run(), mark));
             runRecorder.ended(unit);
         } catch (RuntimeException e) {
             failedAtCommit(unit, write.store(), e, runRecorder);
@@ -171,7 +173,8 @@ class Interpreter {
 
     /** A server that is killed during a local commit may have committed. */
     private void failedAtCommit(Unit unit, Store store, RuntimeException failure, RunRecorder runRecorder) {
-        runRecorder.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure + cause(failure));
+        runRecorder.failed(
+                unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure + cause(failure));
     }
 
     private static String cause(RuntimeException failure) {
@@ -186,7 +189,8 @@ class Interpreter {
     /** Outside a global transaction, replaces a raw COMMIT and a message, which a rollback does not undo there. */
     private static WriteMethod meansIn(Unit around, WriteMethod writeMethod) {
         boolean replaced = (writeMethod == WriteMethod.RAW_COMMIT && isIndependent(around))
-                || (writeMethod == WriteMethod.MESSAGE && GlobalTransactionContext.current().isEmpty());
+                || (writeMethod == WriteMethod.MESSAGE
+                        && GlobalTransactionContext.current().isEmpty());
         return replaced ? WriteMethod.JDBC : writeMethod;
     }
 
@@ -242,7 +246,10 @@ class Interpreter {
         Unit unit = runRecorder.call(around, call);
         try {
             clients.call(
-                    call.client(), FaultInjectingProxy.base(call.networkFault(), runRecorder.url(call.service())), runRecorder.run(), unit.number());
+                    call.client(),
+                    FaultInjectingProxy.base(call.networkFault(), runRecorder.url(call.service())),
+                    runRecorder.run(),
+                    unit.number());
             runRecorder.ended(unit);
         } catch (RuntimeException e) {
             runRecorder.failed(unit, e);
@@ -254,7 +261,8 @@ class Interpreter {
 
     private void retry(Step.Retry repeated, Unit unit, RunRecorder runRecorder) {
         AtomicInteger attempts = new AtomicInteger();
-        retries.run(() -> run(attempts.getAndIncrement() == 0 ? failing(repeated.step()) : repeated.step(), unit, runRecorder));
+        retries.run(() ->
+                run(attempts.getAndIncrement() == 0 ? failing(repeated.step()) : repeated.step(), unit, runRecorder));
     }
 
     /** Returns a variant of the step that always fails, for the first attempt. */
@@ -263,7 +271,13 @@ class Interpreter {
             case Step.Local local -> new Step.Local(local.store(), local.boundary(), local.steps(), End.THROW, false);
             case Step.Call call ->
                 new Step.Call(
-                        call.service(), call.client(), call.networkFault(), call.handler(), call.steps(), Response.FAILED, false);
+                        call.service(),
+                        call.client(),
+                        call.networkFault(),
+                        call.handler(),
+                        call.steps(),
+                        Response.FAILED,
+                        false);
             default -> throw new IllegalArgumentException("cannot fail on purpose: " + step);
         };
     }
@@ -283,7 +297,8 @@ class Interpreter {
         }
     }
 
-    private void begun(Step.SeparateScope separateScope, Consumer<Runnable> scope, Unit around, RunRecorder runRecorder) {
+    private void begun(
+            Step.SeparateScope separateScope, Consumer<Runnable> scope, Unit around, RunRecorder runRecorder) {
         RuntimeException failure = global(around, scope, separateScope.steps(), separateScope.fails(), runRecorder);
         if (failure != null && !separateScope.fails()) {
             throw failure;

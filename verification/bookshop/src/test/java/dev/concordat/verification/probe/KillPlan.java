@@ -44,7 +44,8 @@ record KillPlan(Victim victim, KillPoint moment, int step, Duration lag) {
         long position = planOptions.isTicketShop() ? number : number / victims.size() - index;
         KillPoint killPoint = moments.get(Math.floorMod(position, moments.size()));
         // The initiator prepares its own branches without a prepare order.
-        if (victim == Victim.INITIATOR && (killPoint == KillPoint.PREPARE_REQUESTED || killPoint == KillPoint.PREPARED)) {
+        if (victim == Victim.INITIATOR
+                && (killPoint == KillPoint.PREPARE_REQUESTED || killPoint == KillPoint.PREPARED)) {
             killPoint = KillPoint.STEP;
         }
         Random random = new Random((number + 1) * SPREAD);

@@ -50,7 +50,8 @@ final class KillTestBed implements TestBed, AutoCloseable {
     private static final Duration LONGEST_RUN = Duration.ofMinutes(2);
 
     private final SharedServers sharedServers = SharedServers.shared();
-    private final ProbeDatabases databases = new ProbeDatabases(sharedServers, "kills", Service.CALLABLE, PlanOptions.chosen());
+    private final ProbeDatabases databases =
+            new ProbeDatabases(sharedServers, "kills", Service.CALLABLE, PlanOptions.chosen());
     private final ProcessGroup processGroup = new ProcessGroup();
     private final EventServer eventServer = new EventServer(this::kill);
     private final FaultInjectingProxy ways = new FaultInjectingProxy();
@@ -161,7 +162,9 @@ final class KillTestBed implements TestBed, AutoCloseable {
 
     /** Returns the killed processes whose messages have all been read. */
     Set<String> deadProcesses() {
-        return processGroup.dead().stream().filter(eventServer::hasReceivedAllFrom).collect(Collectors.toSet());
+        return processGroup.dead().stream()
+                .filter(eventServer::hasReceivedAllFrom)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the URL of a ready instance of the service, round-robin. */

@@ -71,7 +71,9 @@ final class Oracle {
                 && enclosingUnits.units().stream().anyMatch(this::isInterrupted)
                 && enclosingUnits.units().stream().allMatch(unit -> isInterrupted(unit) || succeeded(unit));
         return unclear
-                ? enclosingUnits.units().reversed().stream().filter(this::isInterrupted).findFirst()
+                ? enclosingUnits.units().reversed().stream()
+                        .filter(this::isInterrupted)
+                        .findFirst()
                 : Optional.empty();
     }
 

@@ -22,9 +22,11 @@ final class PhaseTwoKillPoints extends ResourceRouter {
     @Override
     public OrderResult execute(Order order, BranchKey branch) {
         String transaction = branch.transaction().value();
-        eventClient.send(new EventMessage.Callback(order == Order.PREPARE ? KillPoint.PREPARE_REQUESTED : KillPoint.ORDER_RECEIVED, transaction));
+        eventClient.send(new EventMessage.Callback(
+                order == Order.PREPARE ? KillPoint.PREPARE_REQUESTED : KillPoint.ORDER_RECEIVED, transaction));
         OrderResult response = super.execute(order, branch);
-        eventClient.send(new EventMessage.Callback(order == Order.PREPARE ? KillPoint.PREPARED : KillPoint.ORDER_EXECUTED, transaction));
+        eventClient.send(new EventMessage.Callback(
+                order == Order.PREPARE ? KillPoint.PREPARED : KillPoint.ORDER_EXECUTED, transaction));
         return response;
     }
 }

@@ -41,12 +41,13 @@ record Plan(long seed, List<Step> steps, boolean toleratesLostCalls, boolean con
             case Step.Local local ->
                 "local " + local.store() + " " + local.boundary() + ", ends by " + local.end() + caught(local.caught());
             case Step.Call call ->
-                "call " + call.service() + " by " + call.client() + " " + call.networkFault() + ", handled " + call.handler()
-                        + ", answers " + call.response() + caught(call.caught());
+                "call " + call.service() + " by " + call.client() + " " + call.networkFault() + ", handled "
+                        + call.handler() + ", answers " + call.response() + caught(call.caught());
             case Step.Parallel parallel -> "together by " + parallel.threads();
             case Step.Ticketing ticketing -> ticketing.operation().name();
             case Step.Retry repeated -> "fails first, then again";
-            case Step.SeparateScope separateScope -> "global " + separateScope.scope() + (separateScope.fails() ? ", fails, caught" : "");
+            case Step.SeparateScope separateScope ->
+                "global " + separateScope.scope() + (separateScope.fails() ? ", fails, caught" : "");
         };
     }
 

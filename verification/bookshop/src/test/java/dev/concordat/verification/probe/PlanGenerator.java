@@ -1,13 +1,13 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.End;
 import dev.concordat.verification.probe.Step.Handler;
-import dev.concordat.verification.probe.Step.WriteMethod;
+import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
-import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -83,7 +83,11 @@ final class PlanGenerator {
     private Step strayed() {
         Store store = any(planOptions.stores());
         return new Step.Local(
-                store, Boundary.REQUIRED, List.of(new Step.Write(store, WriteMethod.JDBC)), End.RETURN, random.nextBoolean());
+                store,
+                Boundary.REQUIRED,
+                List.of(new Step.Write(store, WriteMethod.JDBC)),
+                End.RETURN,
+                random.nextBoolean());
     }
 
     private Step.Call call(int callDepth) {
@@ -123,9 +127,12 @@ final class PlanGenerator {
             return call(callDepth);
         }
         WriteMethod writeMethod = oneIn(2) ? any(planOptions.means()) : WriteMethod.JDBC;
-        boolean impossible =
-                writeMethod.isOutside() || (faultFree && !writeMethod.harmless) || (writeMethod == WriteMethod.JPA && store != Store.DEFAULT);
-        return impossible ? new Step.Write(store, WriteMethod.JDBC) : new Step.Write(writeMethod.store(store), writeMethod);
+        boolean impossible = writeMethod.isOutside()
+                || (faultFree && !writeMethod.harmless)
+                || (writeMethod == WriteMethod.JPA && store != Store.DEFAULT);
+        return impossible
+                ? new Step.Write(store, WriteMethod.JDBC)
+                : new Step.Write(writeMethod.store(store), writeMethod);
     }
 
     private boolean fault(int of) {

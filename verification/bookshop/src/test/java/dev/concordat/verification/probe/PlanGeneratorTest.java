@@ -3,8 +3,8 @@ package dev.concordat.verification.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.probe.Step.Boundary;
-import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Store;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,13 @@ class PlanGeneratorTest {
         String all = String.join("\n", PLANS.stream().map(Plan::printed).toList());
 
         PlanOptions whole = PlanOptions.whole();
-        assertThat(List.of(whole.stores(), whole.means(), whole.boundaries(), whole.ends(), whole.clients(), whole.networkFaults()))
+        assertThat(List.of(
+                        whole.stores(),
+                        whole.means(),
+                        whole.boundaries(),
+                        whole.ends(),
+                        whole.clients(),
+                        whole.networkFaults()))
                 .allSatisfy(choices -> assertThat(choices).allMatch(choice -> all.contains(choice.toString())));
         assertThat(List.of(whole.handlers(), whole.responses(), whole.threads(), whole.scopes()))
                 .allSatisfy(choices -> assertThat(choices).allMatch(choice -> all.contains(choice.toString())));

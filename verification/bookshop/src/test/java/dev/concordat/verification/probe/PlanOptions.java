@@ -1,15 +1,15 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.Client;
 import dev.concordat.verification.probe.Step.End;
 import dev.concordat.verification.probe.Step.Handler;
-import dev.concordat.verification.probe.Step.WriteMethod;
+import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Scope;
 import dev.concordat.verification.probe.Step.Store;
 import dev.concordat.verification.probe.Step.Threads;
-import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

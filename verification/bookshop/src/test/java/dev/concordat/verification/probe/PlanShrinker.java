@@ -1,11 +1,11 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.Response;
 import dev.concordat.verification.probe.Step.Client;
 import dev.concordat.verification.probe.Step.End;
 import dev.concordat.verification.probe.Step.Handler;
-import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.NetworkFault;
+import dev.concordat.verification.probe.Step.Response;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +103,9 @@ final class PlanShrinker {
             case Step.Retry repeated ->
                 simpler(repeated.step()).stream().<Step>map(Step.Retry::new).toList();
             case Step.SeparateScope separateScope ->
-                within(separateScope.steps(), steps -> new Step.SeparateScope(separateScope.scope(), steps, separateScope.fails()));
+                within(
+                        separateScope.steps(),
+                        steps -> new Step.SeparateScope(separateScope.scope(), steps, separateScope.fails()));
         };
     }
 
@@ -131,7 +133,9 @@ final class PlanShrinker {
         if (call.response() != Response.DONE) {
             simpler.add(call.withResponse(Response.DONE));
         }
-        if (call.networkFault() != NetworkFault.DIRECT || call.handler() != Handler.PLAIN || call.client() != Client.REST_CLIENT) {
+        if (call.networkFault() != NetworkFault.DIRECT
+                || call.handler() != Handler.PLAIN
+                || call.client() != Client.REST_CLIENT) {
             simpler.add(call(call, Client.REST_CLIENT, NetworkFault.DIRECT, Handler.PLAIN));
             simpler.add(call(call, Client.REST_CLIENT, call.networkFault(), Handler.PLAIN));
         }
@@ -149,7 +153,8 @@ final class PlanShrinker {
     }
 
     private static Step.Call call(Step.Call call, Client client, NetworkFault networkFault, Handler handler) {
-        return new Step.Call(call.service(), client, networkFault, handler, call.steps(), call.response(), call.caught());
+        return new Step.Call(
+                call.service(), client, networkFault, handler, call.steps(), call.response(), call.caught());
     }
 
     private static List<Step> within(List<Step> steps, Function<List<Step>, Step> around) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.probe.Step.Boundary;
 import dev.concordat.verification.probe.Step.End;
-import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Store;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,9 @@ class PlanShrinkerTest {
     void keepsOnlyTheFailingStep() {
         Plan plan = new Plan(
                 1,
-                List.of(local(WRITE, WRITE), new Step.SeparateScope(Step.Scope.REQUIRED, List.of(local(WRITE, ROLE)), true)),
+                List.of(
+                        local(WRITE, WRITE),
+                        new Step.SeparateScope(Step.Scope.REQUIRED, List.of(local(WRITE, ROLE)), true)),
                 true,
                 true,
                 End.THROW);
@@ -32,7 +34,8 @@ class PlanShrinkerTest {
     void shrinkingStopsAtTheTrialLimit() {
         Plan plan = new Plan(1, List.of(local(WRITE, ROLE)), false, false, End.RETURN);
 
-        assertThat(new PlanShrinker(PlanShrinkerTest::hasRole, 0).smallest(plan)).isEqualTo(plan);
+        assertThat(new PlanShrinker(PlanShrinkerTest::hasRole, 0).smallest(plan))
+                .isEqualTo(plan);
     }
 
     @Test

@@ -77,7 +77,8 @@ final class Probe {
         tasks.add(plans.size() / 2, event);
         tasks.add(plans.size() / 3, () -> increments.run(faultFree));
         runAll(tasks);
-        List<Run> verified = new RunVerifier(bed, bed::deadProcesses, SETTLE_TIMEOUT).verify(plans, journals, faultFree);
+        List<Run> verified =
+                new RunVerifier(bed, bed::deadProcesses, SETTLE_TIMEOUT).verify(plans, journals, faultFree);
         journals.forEach(bed::end);
         increments.verify();
         return verified;

@@ -3,8 +3,8 @@ package dev.concordat.verification.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.probe.Step.Service;
-import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;

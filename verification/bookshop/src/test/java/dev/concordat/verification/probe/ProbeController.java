@@ -40,7 +40,8 @@ class ProbeController {
         return switch (call.handler()) {
             case PLAIN -> work(runRecorder, call, unit, inVain != null, seen);
             case CALLABLE -> (Callable<Object>) () -> work(runRecorder, call, unit, inVain != null, seen);
-            case FUTURE -> CompletableFuture.supplyAsync(() -> work(runRecorder, call, unit, inVain != null, seen), executor);
+            case FUTURE ->
+                CompletableFuture.supplyAsync(() -> work(runRecorder, call, unit, inVain != null, seen), executor);
         };
     }
 

@@ -52,7 +52,8 @@ class ProbeKillsIT {
         long start = System.nanoTime();
         try (KillTestBed bed = new KillTestBed(generated)) {
             LOG.warn("started in {} s", seconds(start));
-            KillSchedule schedule = new KillSchedule(PlanOptions.chosen(), INTERVAL, seeds.getFirst(), bed::awaitAllReady);
+            KillSchedule schedule =
+                    new KillSchedule(PlanOptions.chosen(), INTERVAL, seeds.getFirst(), bed::awaitAllReady);
             runAll(bed, schedule);
             assertAll(() -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(), () -> assertThat(violations)
                     .withFailMessage(() -> report(schedule))

@@ -66,7 +66,8 @@ record RunVerifier(TestBed bed, Supplier<Set<String>> dead, Duration settleTimeo
         List<String> ours = open.stream()
                 .filter(name -> journal.transactions().stream().anyMatch(name::contains))
                 .toList();
-        List<String> violations = Oracle.verify(history, new Findings(rows, ours, decisions), faultFree && plan.isHarmless());
+        List<String> violations =
+                Oracle.verify(history, new Findings(rows, ours, decisions), faultFree && plan.isHarmless());
         return new Probe.Run(plan, history, journal.events(), violations);
     }
 }

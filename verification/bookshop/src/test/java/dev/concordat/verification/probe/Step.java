@@ -64,7 +64,13 @@ sealed interface Step extends Serializable {
      * @param caught whether the caller continues after a failure
      */
     record Call(
-            Service service, Client client, NetworkFault networkFault, Handler handler, List<Step> steps, Response response, boolean caught)
+            Service service,
+            Client client,
+            NetworkFault networkFault,
+            Handler handler,
+            List<Step> steps,
+            Response response,
+            boolean caught)
             implements Step {
         public Call {
             steps = List.copyOf(steps);

@@ -62,8 +62,8 @@ final class TicketTables {
 
     /** Returns the accounts that have lost an update. */
     List<String> wrongBalances() {
-        return sales().flatMap(database ->
-                        SharedServers.query(database, WRONG_BALANCES).stream().map(account -> database.name() + ": " + account))
+        return sales().flatMap(database -> SharedServers.query(database, WRONG_BALANCES).stream()
+                        .map(account -> database.name() + ": " + account))
                 .toList();
     }
 

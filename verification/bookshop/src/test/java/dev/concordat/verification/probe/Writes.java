@@ -1,7 +1,7 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.verification.probe.Step.WriteMethod;
 import dev.concordat.verification.probe.Step.Store;
+import dev.concordat.verification.probe.Step.WriteMethod;
 import jakarta.persistence.EntityManager;
 import java.sql.SQLException;
 import java.util.List;

@@ -35,7 +35,9 @@ public final class Applications {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
         settings.put("spring.main.web-application-type", "none");
-        settings.put("concordat.coordinator.urls", SharedServers.shared().coordinator().toString());
+        settings.put(
+                "concordat.coordinator.urls",
+                SharedServers.shared().coordinator().toString());
         settings.put("spring.autoconfigure.exclude", excluded(name -> database != null && name.contains(".jdbc.auto")));
         if (database != null) {
             settings.put("spring.datasource.url", database.url());
@@ -78,7 +80,9 @@ public final class Applications {
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
-                SharedServers.coordinator("command", List.of(), coordinator).jar().toString()));
+                SharedServers.coordinator("command", List.of(), coordinator)
+                        .jar()
+                        .toString()));
         line.addAll(List.of(arguments));
         line.add("--coordinator=" + coordinator);
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);

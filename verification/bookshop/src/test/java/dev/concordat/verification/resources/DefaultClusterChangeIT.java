@@ -12,8 +12,8 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessReaper;
@@ -76,7 +76,8 @@ class DefaultClusterChangeIT {
             try (ConfigurableApplicationContext service = Applications.start(changed, ResourcesIT.Beans.class)) {
                 await().atMost(LIMIT).untilAsserted(() -> {
                     assertThat(service.getBean(FileResource.class).texts()).containsExactlyInAnyOrder("older", "new");
-                    assertThat(SharedServers.query(database, "select destination from concordat_outbox where held_by is null"))
+                    assertThat(SharedServers.query(
+                                    database, "select destination from concordat_outbox where held_by is null"))
                             .containsExactlyInAnyOrder("older", "new");
                 });
                 assertThat(SharedServers.query(database, "select kind || ' ' || coordinator from concordat_fence"))
@@ -111,7 +112,8 @@ class DefaultClusterChangeIT {
 
                 await().atMost(LIMIT).untilAsserted(() -> {
                     assertThat(files.texts()).containsExactlyInAnyOrder("named", "unnamed");
-                    assertThat(SharedServers.query(database, "select destination from concordat_outbox where held_by is null"))
+                    assertThat(SharedServers.query(
+                                    database, "select destination from concordat_outbox where held_by is null"))
                             .hasSize(2);
                 });
             }

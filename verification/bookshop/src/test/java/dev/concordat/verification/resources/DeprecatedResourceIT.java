@@ -61,7 +61,8 @@ class DeprecatedResourceIT {
             BranchAnswer response = service.getBean(BranchResource.class).carryOut(Order.ABORT, new OwnResource().key);
 
             assertThat(response.result()).isEqualTo(AbortResult.DONE);
-            assertThat(SharedServers.query(DATABASE, "select kind from concordat_fence where participant = 'injected-resource'"))
+            assertThat(SharedServers.query(
+                            DATABASE, "select kind from concordat_fence where participant = 'injected-resource'"))
                     .containsExactly("tombstone");
         }
     }

@@ -83,7 +83,9 @@ class KilledServiceIT {
                 "--concordat.max-lifetime=" + RETENTION,
                 "--concordat.outcome-retention=" + RETENTION);
         JavaProcess coordinator = new JavaProcess(
-                SharedServers.coordinator("forgetful", arguments, url), Path.of("target/site-logs/forgetful.log"), leash);
+                SharedServers.coordinator("forgetful", arguments, url),
+                Path.of("target/site-logs/forgetful.log"),
+                leash);
         coordinator.start();
         coordinator.awaitReady();
         return coordinator;

@@ -79,7 +79,10 @@ class RestoreProcedureIT {
                 assertThat(report).contains("was COMMITTED");
                 assertThat(command(restored, "drained", "--quiet=0s"))
                         .contains("branches with held messages in restore_procedure: 1");
-                STATEMENT.matcher(report).results().forEach(statement -> SharedServers.execute(database, statement.group()));
+                STATEMENT
+                        .matcher(report)
+                        .results()
+                        .forEach(statement -> SharedServers.execute(database, statement.group()));
                 SharedServers.execute(database, "delete from fault");
 
                 await().atMost(LIMIT).untilAsserted(() -> assertThat(effects())
@@ -152,7 +155,9 @@ class RestoreProcedureIT {
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
                 "--concordat.data-dir=" + directory.resolve(name)));
         JavaProcess node = new JavaProcess(
-                SharedServers.coordinator(name, arguments, url), Path.of("target/site-logs/restore-" + name + ".log"), leash);
+                SharedServers.coordinator(name, arguments, url),
+                Path.of("target/site-logs/restore-" + name + ".log"),
+                leash);
         node.start();
         node.awaitReady();
         return node;

@@ -212,8 +212,8 @@ abstract class TccCases {
 
         TransactionId id = committing(() -> seats.reserveSeat(item, 3));
 
-        eventually().untilAsserted(() ->
-                assertThat(Applications.get("/v1/transactions/" + id)).contains(error));
+        eventually().untilAsserted(() -> assertThat(Applications.get("/v1/transactions/" + id))
+                .contains(error));
         assertThat(Applications.command("status")).contains("reserve-seat", "planned fault");
         assertThat(admin.queryForList(
                         "select last_error from concordat_tcc where transaction_id = ?", String.class, id.value()))
@@ -236,7 +236,8 @@ abstract class TccCases {
     void closedRecordHasAFenceRowAndIsPurgedAfterIt() {
         TransactionId id = committing(() -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
         String of = " where transaction_id = '" + id + "'";
-        eventually().untilAsserted(() -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class))
+        eventually().untilAsserted(() -> assertThat(
+                        admin.queryForList("select kind from concordat_fence" + of, String.class))
                 .containsExactly("work"));
         TccRuntime runtime = service.getBean(TccRuntime.class);
 

@@ -183,7 +183,8 @@ abstract class EntityCases {
         old.state = "paid";
 
         committing(() -> tickets.offer(new TenantTickets.Exchange(old, new TenantTicket())));
-        assertThatThrownBy(() -> committing(() -> tickets.exchange(new TenantTickets.Exchange(old, new TenantTicket()))))
+        assertThatThrownBy(
+                        () -> committing(() -> tickets.exchange(new TenantTickets.Exchange(old, new TenantTicket()))))
                 .hasMessageContaining("belongs to its caller's persistence context");
 
         awaitStates("new", "new");

@@ -142,7 +142,9 @@ abstract class HandlerCases {
 
         RestClient.create()
                 .post()
-                .uri(SharedServers.shared().coordinator().resolve("/v1/transactions/" + id + "/branches/" + branch + "/resolve"))
+                .uri(SharedServers.shared()
+                        .coordinator()
+                        .resolve("/v1/transactions/" + id + "/branches/" + branch + "/resolve"))
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(Map.of("outcome", "committed", "reason", "shipped manually"))
                 .retrieve()

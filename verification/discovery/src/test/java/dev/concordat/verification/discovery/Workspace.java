@@ -1,8 +1,8 @@
 package dev.concordat.verification.discovery;
 
+import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
-import dev.concordat.verification.support.ProcessReaper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

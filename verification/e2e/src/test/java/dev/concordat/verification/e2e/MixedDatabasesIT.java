@@ -64,7 +64,8 @@ class MixedDatabasesIT {
                         .asString())
                 .isEqualTo("%d.%02d"
                         .formatted(
-                                stack.ledgers().balance(1, 1) / 100, stack.ledgers().balance(1, 1) % 100));
+                                stack.ledgers().balance(1, 1) / 100,
+                                stack.ledgers().balance(1, 1) % 100));
     }
 
     @Test

@@ -43,10 +43,7 @@ public record Findings(
     /** Returns one sentence per problem, or an empty list if there is none. */
     public List<String> violations() {
         List<String> found = new ArrayList<>();
-        addIf(
-                found,
-                totalCents != initialCents,
-                "the banks hold %d cents, not %d".formatted(totalCents, initialCents));
+        addIf(found, totalCents != initialCents, "the banks hold %d cents, not %d".formatted(totalCents, initialCents));
         addIf(found, !prepared.isEmpty(), "transactions are left prepared: " + prepared);
         addIf(found, !unbalanced.isEmpty(), "transactions took effect in part: " + unbalanced);
         addIf(found, !wrongBalances.isEmpty(), "balances differ from their ledger: " + wrongBalances);

@@ -122,7 +122,12 @@ public final class Stack implements AutoCloseable {
     public JavaProcess startTransferInstance(List<String> arguments) {
         StackPorts basePorts = plan.ports();
         StackPorts ports = new StackPorts(
-                basePorts.coordinators(), basePorts.raft(), Ports.free(), basePorts.bankA(), basePorts.bankB(), basePorts.postgres());
+                basePorts.coordinators(),
+                basePorts.raft(),
+                Ports.free(),
+                basePorts.bankA(),
+                basePorts.bankB(),
+                basePorts.postgres());
         StackPlan other = new StackPlan(plan.repository(), plan.logs(), ports, Map.of("transfer", arguments));
         JavaProcess instance = new JavaProcess(
                 new Commands(other, data).transfer(transferDatabase),

@@ -29,7 +29,12 @@ public record StackPorts(
     /** Allocates free ports for a stack with the given number of coordinators. */
     public static StackPorts free(int coordinators) {
         return new StackPorts(
-                freePorts(coordinators), freePorts(coordinators), Ports.free(), Ports.free(), Ports.free(), Ports.free());
+                freePorts(coordinators),
+                freePorts(coordinators),
+                Ports.free(),
+                Ports.free(),
+                Ports.free(),
+                Ports.free());
     }
 
     public List<Integer> all() {

@@ -1,9 +1,9 @@
 package dev.concordat.verification.stack;
 
 import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.FileMutex;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
-import dev.concordat.verification.support.FileMutex;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;

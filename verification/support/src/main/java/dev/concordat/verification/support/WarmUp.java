@@ -57,7 +57,8 @@ public final class WarmUp {
             double rate = slice.run();
             double jitShare = jitShare(before, usages(jvms));
             quietSlices = jitShare < MAX_JIT_SHARE ? quietSlices + 1 : 0;
-            boolean isWarm = quietSlices >= REQUIRED_QUIET_SLICES && Math.abs(rate - rateBefore) <= RATE_TOLERANCE * Math.max(rate, rateBefore);
+            boolean isWarm = quietSlices >= REQUIRED_QUIET_SLICES
+                    && Math.abs(rate - rateBefore) <= RATE_TOLERANCE * Math.max(rate, rateBefore);
             Duration elapsed = Duration.ofNanos(System.nanoTime() - begin);
             if (isWarm || elapsed.compareTo(timeout) > 0) {
                 printResult(label, isWarm, elapsed, jitShare);

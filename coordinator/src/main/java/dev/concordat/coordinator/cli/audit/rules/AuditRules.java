@@ -108,9 +108,12 @@ public final class AuditRules {
                         .filter(branch -> BranchName.of(transaction.value(), branch.branch(), branch.participant())
                                 .isInDatabase())
                         .map(branch -> branch.participant())
-                        .filter(participant -> evidence.participantDatabases().of(participant).isEmpty())
+                        .filter(participant ->
+                                evidence.participantDatabases().of(participant).isEmpty())
                         .forEach(participant -> missing.merge(
-                                participant, transaction, (current, next) -> isDecided(evidence, current) ? current : next));
+                                participant,
+                                transaction,
+                                (current, next) -> isDecided(evidence, current) ? current : next));
             }
         });
         return missing;

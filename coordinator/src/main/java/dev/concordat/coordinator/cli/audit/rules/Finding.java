@@ -30,12 +30,14 @@ public record Finding(
             @Nullable String branch,
             @Nullable String participant) {}
 
-    static Finding of(Severity severity, Rule rule, BranchName name, @Nullable String database, Description description) {
+    static Finding of(
+            Severity severity, Rule rule, BranchName name, @Nullable String database, Description description) {
         return new Finding(severity, subject(rule, name, database), null, description);
     }
 
     /** Creates a finding for a waiting branch, which is only in doubt while it is recent. */
-    static Finding waiting(Rule rule, BranchName name, @Nullable String database, Duration age, Description description) {
+    static Finding waiting(
+            Rule rule, BranchName name, @Nullable String database, Duration age, Description description) {
         Severity severity = age.compareTo(OVERDUE_AFTER) < 0 ? Severity.IN_DOUBT : Severity.WARNING;
         return new Finding(severity, subject(rule, name, database), age, description);
     }

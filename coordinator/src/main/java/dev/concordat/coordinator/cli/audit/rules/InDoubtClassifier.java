@@ -60,8 +60,8 @@ final class InDoubtClassifier {
             return waiting(
                     Rule.IN_DOUBT_UNDECIDED,
                     branch,
-                    state(branch) + ", and its transaction is " + view.status() + ": nothing is decided" + details(branch)
-                            + "." + deadline,
+                    state(branch) + ", and its transaction is " + view.status() + ": nothing is decided"
+                            + details(branch) + "." + deadline,
                     "It is aborted after its deadline. If it is not, the cluster has no leader: see"
                             + " docs/operations.md, A coordinator is gone.");
         }
@@ -89,8 +89,8 @@ final class InDoubtClassifier {
                     branch.name(),
                     branch.database(),
                     new Description(
-                            state(branch) + ", and acknowledged" + DeliveryText.acknowledgedAt(branchView) + " that it is " + branchView.state()
-                                    + details(branch) + ".",
+                            state(branch) + ", and acknowledged" + DeliveryText.acknowledgedAt(branchView)
+                                    + " that it is " + branchView.state() + details(branch) + ".",
                             "Was the database restored to an earlier time? The decision is " + view.decision()
                                     + ": its participant executes it after its next query."));
         }
@@ -105,7 +105,8 @@ final class InDoubtClassifier {
                 branch.age(),
                 DeliveryText.describe(
                         state(branch) + ", and decided to " + view.decision()
-                                + "; the decision waits for the participant " + branchView.participant() + DeliveryText.progress(branchView)
+                                + "; the decision waits for the participant " + branchView.participant()
+                                + DeliveryText.progress(branchView)
                                 + details(branch) + ".",
                         view,
                         branchView));

@@ -45,8 +45,8 @@ public record LostDecision(
      */
     public static List<LostDecision> of(Evidence evidence) {
         return TransactionFacts.of(evidence).stream()
-                .filter(facts ->
-                        facts.status() instanceof ReportedStatus.Lost && !facts.prepared().isEmpty())
+                .filter(facts -> facts.status() instanceof ReportedStatus.Lost
+                        && !facts.prepared().isEmpty())
                 .map(facts -> new LostDecision(
                         facts.transaction(),
                         facts.fence(),

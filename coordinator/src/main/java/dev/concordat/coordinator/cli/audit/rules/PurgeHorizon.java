@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param before transactions created earlier are past the retention; null if purging is switched off
  * @param restoredUntil transactions created up to then may come from a backup; null if there was no restore
  */
-public record PurgeHorizon(@Nullable Instant before, @Nullable Instant restoredUntil) {
+public record PurgeHorizon(
+        @Nullable Instant before, @Nullable Instant restoredUntil) {
 
     /** Nothing is ever purged. */
     public static final PurgeHorizon OFF = new PurgeHorizon(null, null);

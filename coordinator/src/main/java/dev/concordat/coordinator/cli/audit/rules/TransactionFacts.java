@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The evidence about one transaction from all databases and the coordinators. */
-record TransactionFacts(TransactionId transaction, List<FenceRow> fence, List<PreparedBranch> prepared, ReportedStatus status) {
+record TransactionFacts(
+        TransactionId transaction, List<FenceRow> fence, List<PreparedBranch> prepared, ReportedStatus status) {
 
     TransactionFacts {
         fence = List.copyOf(fence);

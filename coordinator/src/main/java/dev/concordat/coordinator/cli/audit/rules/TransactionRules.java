@@ -82,7 +82,10 @@ final class TransactionRules {
             }
         } else if ("commit".equals(decision) && isDecidedToCommit(branchView)) {
             addContradiction(
-                    Rule.ABORTED_AGAINST_COMMIT, row, branchView, "The branch is aborted, and the decision is to commit it.");
+                    Rule.ABORTED_AGAINST_COMMIT,
+                    row,
+                    branchView,
+                    "The branch is aborted, and the decision is to commit it.");
         }
     }
 
@@ -108,7 +111,8 @@ final class TransactionRules {
     }
 
     private void addViolation(Rule rule, FenceRow row, String text) {
-        findings.add(Finding.of(Severity.VIOLATION, rule, row.name(), row.database(), new Description(text, INVESTIGATE_ADVICE)));
+        findings.add(Finding.of(
+                Severity.VIOLATION, rule, row.name(), row.database(), new Description(text, INVESTIGATE_ADVICE)));
     }
 
     private void checkAtomicity() {
@@ -121,8 +125,8 @@ final class TransactionRules {
         if (work == null || tombstone == null) {
             return;
         }
-        boolean decided =
-                facts.status() instanceof ReportedStatus.Known known && known.view().decision() != null;
+        boolean decided = facts.status() instanceof ReportedStatus.Known known
+                && known.view().decision() != null;
         String text = "Half of it took effect: branch " + work.name().branch() + " of "
                 + work.name().participant() + " is committed in " + work.database() + ", and branch "
                 + tombstone.name().branch() + " of " + tombstone.name().participant() + " is aborted in "
@@ -158,7 +162,8 @@ final class TransactionRules {
                     Rule.PREPARED_AND_ENDED,
                     branch.name(),
                     branch.database(),
-                    new Description("The branch is prepared, and its fence row says that it has ended.", INVESTIGATE_ADVICE)));
+                    new Description(
+                            "The branch is prepared, and its fence row says that it has ended.", INVESTIGATE_ADVICE)));
         } else {
             findings.add(InDoubtClassifier.classify(branch, facts.status()));
         }
@@ -241,7 +246,9 @@ final class TransactionRules {
                 null,
                 new Description(
                                 "The branch voted to be prepared, and the decision is to commit it. In "
-                                        + String.join(", ", evidence.participantDatabases().of(branch.participant()))
+                                        + String.join(
+                                                ", ",
+                                                evidence.participantDatabases().of(branch.participant()))
                                         + " it is neither prepared nor committed: its work is lost there, while the other branches"
                                         + " commit. It was rolled back manually, or the database was restored or lost acknowledged"
                                         + " writes.",
@@ -275,7 +282,8 @@ final class TransactionRules {
                 new Description(
                         "The branch acknowledged" + DeliveryText.acknowledgedAt(branch)
                                 + " that it is committed, and no fence row proves it in "
-                                + String.join(", ", evidence.participantDatabases().of(branch.participant())) + ".",
+                                + String.join(
+                                        ", ", evidence.participantDatabases().of(branch.participant())) + ".",
                         "Was the database restored to an earlier time, or were rows deleted? Check the data of"
                                 + " this branch: its work may be lost.")));
     }
@@ -301,7 +309,8 @@ final class TransactionRules {
 
     private List<DatabaseReading> databasesOf(BranchView branch) {
         return evidence.databases().stream()
-                .filter(reading -> evidence.participantDatabases().of(branch.participant()).contains(reading.database()))
+                .filter(reading ->
+                        evidence.participantDatabases().of(branch.participant()).contains(reading.database()))
                 .toList();
     }
 

@@ -236,8 +236,14 @@ class AuditRulesTest {
     static Stream<FindingCase> databases() {
         return Stream.of(
                 violation(Rule.FSYNC_OFF, "off", new EvidenceBuilder().server(with(false, true, "on", 100, 2, 50))),
-                violation(Rule.FULL_PAGE_WRITES_OFF, "off", new EvidenceBuilder().server(with(true, false, "on", 100, 2, 50))),
-                warning(Rule.SYNCHRONOUS_COMMIT_OFF, "off", new EvidenceBuilder().server(with(true, true, "off", 100, 2, 50))),
+                violation(
+                        Rule.FULL_PAGE_WRITES_OFF,
+                        "off",
+                        new EvidenceBuilder().server(with(true, false, "on", 100, 2, 50))),
+                warning(
+                        Rule.SYNCHRONOUS_COMMIT_OFF,
+                        "off",
+                        new EvidenceBuilder().server(with(true, true, "off", 100, 2, 50))),
                 warning(Rule.NO_SLOTS, "none", new EvidenceBuilder().server(with(true, true, "on", 0, 0, 0))),
                 warning(
                         Rule.SLOTS_SHORT,
@@ -410,7 +416,8 @@ class AuditRulesTest {
                         half("committed").committed()),
                 new CleanCase(Rule.IN_DOUBT_UNDECIDED, "decided", whole()),
                 new CleanCase(Rule.IN_DOUBT_UNDELIVERED, "committed", whole()),
-                new CleanCase(Rule.IN_DOUBT_UNDELIVERED, "active", pair("prepared").active()),
+                new CleanCase(
+                        Rule.IN_DOUBT_UNDELIVERED, "active", pair("prepared").active()),
                 new CleanCase(
                         Rule.IN_DOUBT_LEFT_OUT,
                         "in the decision",
@@ -419,7 +426,9 @@ class AuditRulesTest {
                 new CleanCase(
                         Rule.IN_DOUBT_UNKNOWN,
                         "prepared by another cluster",
-                        new EvidenceBuilder().preparedBy("other", "a", "1", "bank-a", 3).unknown()),
+                        new EvidenceBuilder()
+                                .preparedBy("other", "a", "1", "bank-a", 3)
+                                .unknown()),
                 new CleanCase(Rule.IN_DOUBT_FORGOTTEN, "nothing is prepared", new EvidenceBuilder().forgotten()),
                 new CleanCase(
                         Rule.IN_DOUBT_FORGOTTEN,
@@ -440,8 +449,14 @@ class AuditRulesTest {
                         "local",
                         new EvidenceBuilder().server(with(true, true, "local", 100, 2, 50))),
                 new CleanCase(Rule.NO_SLOTS, "one", new EvidenceBuilder().server(with(true, true, "on", 1, 0, 0))),
-                new CleanCase(Rule.SLOTS_SHORT, "a fifth is free", new EvidenceBuilder().server(with(true, true, "on", 100, 80, 50))),
-                new CleanCase(Rule.XID_HORIZON, "half", new EvidenceBuilder().server(with(true, true, "on", 100, 2, 100_000_000))),
+                new CleanCase(
+                        Rule.SLOTS_SHORT,
+                        "a fifth is free",
+                        new EvidenceBuilder().server(with(true, true, "on", 100, 80, 50))),
+                new CleanCase(
+                        Rule.XID_HORIZON,
+                        "half",
+                        new EvidenceBuilder().server(with(true, true, "on", 100, 2, 100_000_000))),
                 new CleanCase(Rule.NO_FENCE, "found", whole()),
                 new CleanCase(Rule.UNREADABLE_NAME, "all are ours", whole()),
                 new CleanCase(Rule.FOREIGN_ROWS, "none", whole()),
@@ -526,7 +541,9 @@ class AuditRulesTest {
 
     @Test
     void checksAServerWithTwoDatabasesOnce() {
-        assertThat(new EvidenceBuilder().server(with(false, true, "on", 100, 2, 50)).findings())
+        assertThat(new EvidenceBuilder()
+                        .server(with(false, true, "on", 100, 2, 50))
+                        .findings())
                 .hasSize(1);
     }
 
@@ -580,8 +597,10 @@ class AuditRulesTest {
 
     @Test
     void mergesAParticipantsDatabasesFromBothScans() {
-        ParticipantDatabases first = new EvidenceBuilder().work("a", "1", "bank-a").evidence().participantDatabases();
-        ParticipantDatabases second = new EvidenceBuilder().work("b", "1", "bank-a").evidence().participantDatabases();
+        ParticipantDatabases first =
+                new EvidenceBuilder().work("a", "1", "bank-a").evidence().participantDatabases();
+        ParticipantDatabases second =
+                new EvidenceBuilder().work("b", "1", "bank-a").evidence().participantDatabases();
 
         assertThat(first.merge(second).of("bank-a")).containsExactly("a", "b");
         assertThat(first.of("bank-a")).containsExactly("a");
@@ -622,8 +641,9 @@ class AuditRulesTest {
         List<Finding> second =
                 new EvidenceBuilder().prepared("a", "1", "bank-a", 63).unknown().findings();
 
-        assertThat(AuditRules.confirmed(first, second)).singleElement().satisfies(finding -> assertThat(finding.severity())
-                .isEqualTo(Severity.WARNING));
+        assertThat(AuditRules.confirmed(first, second))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.severity()).isEqualTo(Severity.WARNING));
     }
 
     @Test
@@ -636,11 +656,15 @@ class AuditRulesTest {
     @Test
     void theWorstFindingIsTheVerdict() {
         assertThat(Verdict.of(List.of())).isEqualTo(Verdict.CLEAN);
-        assertThat(Verdict.of(
-                        new EvidenceBuilder().prepared("a", "1", "bank-a", 3).unknown().findings()))
+        assertThat(Verdict.of(new EvidenceBuilder()
+                        .prepared("a", "1", "bank-a", 3)
+                        .unknown()
+                        .findings()))
                 .isEqualTo(Verdict.CLEAN);
-        assertThat(Verdict.of(
-                        new EvidenceBuilder().prepared("a", "1", "bank-a", 60).unknown().findings()))
+        assertThat(Verdict.of(new EvidenceBuilder()
+                        .prepared("a", "1", "bank-a", 60)
+                        .unknown()
+                        .findings()))
                 .isEqualTo(Verdict.WARNINGS);
         assertThat(Verdict.of(half().unknown().findings())).isEqualTo(Verdict.VIOLATIONS);
         assertThat(Stream.of(Verdict.values()).map(Verdict::exitCode)).containsExactly(0, 4, 3);

@@ -230,7 +230,8 @@ final class EvidenceBuilder {
         if (reportedStatus != null) {
             statuses.put(TRANSACTION, reportedStatus);
         }
-        return new Evidence(CLUSTER, at, readings, statuses, ParticipantDatabases.of(readings), listTruncated, purgeHorizon);
+        return new Evidence(
+                CLUSTER, at, readings, statuses, ParticipantDatabases.of(readings), listTruncated, purgeHorizon);
     }
 
     List<Finding> findings() {

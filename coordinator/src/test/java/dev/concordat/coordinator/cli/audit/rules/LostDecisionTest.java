@@ -25,7 +25,8 @@ class LostDecisionTest {
 
     @Test
     void tombstoneProvesTheAbortOnlyForAListedBranch() {
-        LostDecision lostDecision = LostDecision.of(left().tombstone("a", "1", "bank-a").evidence()).getFirst();
+        LostDecision lostDecision =
+                LostDecision.of(left().tombstone("a", "1", "bank-a").evidence()).getFirst();
 
         assertThat(lostDecision.outcome()).isEqualTo(LostDecision.Outcome.OPEN);
         assertThat(lostDecision.withListed(Set.of("2")).outcome()).isEqualTo(LostDecision.Outcome.OPEN);
@@ -39,16 +40,20 @@ class LostDecisionTest {
 
     @Test
     void omitsTransactionsThatAreNotPreparedOrNotLost() {
-        assertThat(LostDecision.of(new EvidenceBuilder().work("a", "1", "bank-a").lost().evidence()))
-                .isEmpty();
         assertThat(LostDecision.of(
-                        new EvidenceBuilder().prepared("a", "1", "bank-a", 5).forgotten().evidence()))
+                        new EvidenceBuilder().work("a", "1", "bank-a").lost().evidence()))
+                .isEmpty();
+        assertThat(LostDecision.of(new EvidenceBuilder()
+                        .prepared("a", "1", "bank-a", 5)
+                        .forgotten()
+                        .evidence()))
                 .isEmpty();
     }
 
     @Test
     void statementUsesTheStartersNameForTheBranch() {
-        PreparedBranch branch = LostDecision.of(left().evidence()).getFirst().prepared().getFirst();
+        PreparedBranch branch =
+                LostDecision.of(left().evidence()).getFirst().prepared().getFirst();
 
         assertThat(LostDecision.statement(branch, true))
                 .isEqualTo("COMMIT PREPARED 'concordat:concordat:" + EvidenceBuilder.TRANSACTION + ":2:bank-b:30000';");

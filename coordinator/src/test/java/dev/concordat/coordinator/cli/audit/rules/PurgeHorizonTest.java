@@ -34,8 +34,8 @@ class PurgeHorizonTest {
         EvidenceBuilder scene = withoutRow("committed").committed();
 
         assertThat(rules(scene, RESTORED)).isEmpty();
-        assertThat(NO_EXPLANATION)
-                .allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon)).containsExactly(Rule.ACKNOWLEDGED_WITHOUT_ROW));
+        assertThat(NO_EXPLANATION).allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon))
+                .containsExactly(Rule.ACKNOWLEDGED_WITHOUT_ROW));
     }
 
     @Test
@@ -44,13 +44,14 @@ class PurgeHorizonTest {
 
         assertThat(rules(scene, RESTORED)).containsExactly(Rule.IN_DOUBT_UNDELIVERED);
         assertThat(scene.findings().getFirst().text()).contains("may have been purged");
-        assertThat(NO_EXPLANATION)
-                .allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon)).containsExactly(Rule.PREPARED_BRANCH_LOST));
+        assertThat(NO_EXPLANATION).allSatisfy(purgeHorizon -> assertThat(rules(scene, purgeHorizon))
+                .containsExactly(Rule.PREPARED_BRANCH_LOST));
     }
 
     @Test
     void pastTheRetentionOnlyAWorkRowProvesALostOutcome() {
-        EvidenceBuilder scene = new EvidenceBuilder().prepared("b", "2", "bank-b", 700).lost().purge(RESTORED);
+        EvidenceBuilder scene =
+                new EvidenceBuilder().prepared("b", "2", "bank-b", 700).lost().purge(RESTORED);
 
         assertThat(outcome(scene)).isEqualTo(LostDecision.Outcome.UNKNOWN);
         assertThat(outcome(scene.tombstone("a", "3", "bank-a"))).isEqualTo(LostDecision.Outcome.UNKNOWN);

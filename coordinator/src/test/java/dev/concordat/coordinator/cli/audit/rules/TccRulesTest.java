@@ -85,11 +85,14 @@ class TccRulesTest {
 
     @Test
     void lostDecisionIsResolvedThroughTheRecord() {
-        LostDecision lostDecision = LostDecision.of(new EvidenceBuilder().openTcc(BRANCH, "bank", null).lost().evidence())
+        LostDecision lostDecision = LostDecision.of(new EvidenceBuilder()
+                        .openTcc(BRANCH, "bank", null)
+                        .lost()
+                        .evidence())
                 .getFirst();
 
         assertThat(LostDecision.statement(lostDecision.prepared().getFirst(), false))
-                .isEqualTo("UPDATE concordat_tcc SET resolution = 'cancel' WHERE transaction_id = '" + EvidenceBuilder.TRANSACTION
-                        + "' AND branch = '1.0tcc' AND participant = 'bank';");
+                .isEqualTo("UPDATE concordat_tcc SET resolution = 'cancel' WHERE transaction_id = '"
+                        + EvidenceBuilder.TRANSACTION + "' AND branch = '1.0tcc' AND participant = 'bank';");
     }
 }

@@ -82,8 +82,10 @@ public final class BranchClusterCheck {
         }
         List<Entry> entries = new ArrayList<>();
         header.branches()
-                .forEach(entry ->
-                        entries.add(withoutClusterId.contains(entry.branch()) ? entry : entry.withCluster(cluster.headerParameter())));
+                .forEach(entry -> entries.add(
+                        withoutClusterId.contains(entry.branch())
+                                ? entry
+                                : entry.withCluster(cluster.headerParameter())));
         entries.addAll(misplaced.values());
         return new BranchesHeader(entries);
     }

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.branch;
 
-import dev.concordat.participant.internal.branch.RegisteredBranch.Responded;
 import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Responded;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;

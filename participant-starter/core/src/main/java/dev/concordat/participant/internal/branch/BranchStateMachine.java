@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction.Result;
+import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Foreign;
-import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;

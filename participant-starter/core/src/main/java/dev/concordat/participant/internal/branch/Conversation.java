@@ -132,7 +132,9 @@ public final class Conversation {
         if (rollbackReason != null) {
             return new VoteAction.RollBack(rollbackReason);
         }
-        return activeCalls.isEmpty() ? new VoteAction.Prepare() : new VoteAction.RollBack("a call was still running in it");
+        return activeCalls.isEmpty()
+                ? new VoteAction.Prepare()
+                : new VoteAction.RollBack("a call was still running in it");
     }
 
     /** Records the vote, which is also returned for every repeated request. */

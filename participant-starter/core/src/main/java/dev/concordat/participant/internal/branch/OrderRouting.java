@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Foreign;
-import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrderRouting {
 
-    private static final String DUPLICATE_BRANCH = "this branch exists in two databases: the call was executed twice, and it is"
-            + " unknown which execution the initiator saw; an operator must check both";
+    private static final String DUPLICATE_BRANCH =
+            "this branch exists in two databases: the call was executed twice, and it is"
+                    + " unknown which execution the initiator saw; an operator must check both";
 
     private OrderRouting() {}
 
@@ -105,7 +106,8 @@ public final class OrderRouting {
         }
         boolean allResponded = results.stream().noneMatch(result -> result == null);
         return switch (order) {
-            case PREPARE -> allResponded ? BranchAction.Result.vote(Vote.REFUSED, "not prepared in any database") : null;
+            case PREPARE ->
+                allResponded ? BranchAction.Result.vote(Vote.REFUSED, "not prepared in any database") : null;
             case ABORT ->
                 allResponded
                         ? BranchAction.Result.abort(AbortResult.DONE, null)

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
+import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;

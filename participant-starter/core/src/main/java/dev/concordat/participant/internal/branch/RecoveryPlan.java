@@ -91,7 +91,8 @@ public final class RecoveryPlan {
                 found.stream().filter(waiting -> cluster.owns(waiting.branch())).toList();
         ages.update(owned.stream().map(WaitingBranch::branch).toList(), nanos);
         List<WaitingBranch> due = owned.stream()
-                .map(waiting -> new WaitingBranch(waiting.branch(), ages.age(waiting.branch(), waiting.age(), nanos), waiting.timeout()))
+                .map(waiting -> new WaitingBranch(
+                        waiting.branch(), ages.age(waiting.branch(), waiting.age(), nanos), waiting.timeout()))
                 .filter(waiting -> waiting.age().compareTo(limits.grace()) >= 0)
                 .toList();
         for (int start = 0; start < due.size(); start += limits.maxInquiries()) {
@@ -136,7 +137,8 @@ public final class RecoveryPlan {
             BranchKey key = cluster.key(TransactionId.parse(reported.transaction()), new BranchId(reported.branch()));
             Outcome outcome = Outcome.fromWire(reported.outcome());
             if (outcome != Outcome.PENDING && requested.contains(key)) {
-                keysByOrder.computeIfAbsent(order(outcome), unused -> new LinkedHashSet<>())
+                keysByOrder
+                        .computeIfAbsent(order(outcome), unused -> new LinkedHashSet<>())
                         .add(key);
             }
         }

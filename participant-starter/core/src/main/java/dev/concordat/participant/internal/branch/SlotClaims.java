@@ -98,7 +98,9 @@ public final class SlotClaims {
     private int share(int priorBranches) {
         int withheld = slots >> Math.min(Integer.SIZE - 1, WITHHELD_SHIFT * (priorBranches + 1));
         int capacity = slots - reserve - withheld;
-        int claimed = priorBranches > 0 ? capacity / competitors : Math.min(capacity / competitors, freeForFirstBranches(withheld));
+        int claimed = priorBranches > 0
+                ? capacity / competitors
+                : Math.min(capacity / competitors, freeForFirstBranches(withheld));
         // At least one, however many services share the server: a service without a slot would never notice that slots
         // become free.
         return capacity <= 0 ? 0 : Math.max(capacity - foreignEstimate, Math.max(1, claimed));
@@ -278,7 +280,8 @@ public final class SlotClaims {
         if (!isScarce()) {
             return normalTimeout;
         }
-        Duration adaptive = Duration.ofNanos(Math.max(ROLLBACK_WAIT_FACTOR * rollbackWaitNanos, COMMIT_WAIT_FACTOR * commitWaitNanos));
+        Duration adaptive = Duration.ofNanos(
+                Math.max(ROLLBACK_WAIT_FACTOR * rollbackWaitNanos, COMMIT_WAIT_FACTOR * commitWaitNanos));
         Duration shorter = adaptive.compareTo(minTimeout) > 0 ? adaptive : minTimeout;
         return shorter.compareTo(normalTimeout) < 0 ? shorter : normalTimeout;
     }

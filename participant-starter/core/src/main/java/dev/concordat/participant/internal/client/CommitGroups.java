@@ -135,7 +135,8 @@ final class CommitGroups {
             if (group.size() == 1) {
                 return group.get(0).single().request().get();
             }
-            List<GroupedCommit> commits = group.stream().map(QueuedCommit::commit).toList();
+            List<GroupedCommit> commits =
+                    group.stream().map(QueuedCommit::commit).toList();
             Duration maxTimeout = group.stream()
                     .map(queued -> queued.single().timeout())
                     .max(Comparator.naturalOrder())
@@ -155,7 +156,8 @@ final class CommitGroups {
         sendQueued();
         if (disposition == CommitBatchPlan.Disposition.SHARED_RESULT) {
             group.forEach(queued -> queued.reply().complete(reply));
-        } else if (disposition == CommitBatchPlan.Disposition.RESULT_PER_COMMIT && reply instanceof RequestResult.Responded response) {
+        } else if (disposition == CommitBatchPlan.Disposition.RESULT_PER_COMMIT
+                && reply instanceof RequestResult.Responded response) {
             completeEach(group, response.body());
         }
     }

@@ -72,7 +72,8 @@ final class CompletionWaiter {
 
     /** Pauses before the next request, because nodes may reject it or be configured not to wait for branches. */
     private static void pause(RequestResult reply, long end) throws InterruptedException {
-        Duration retryAfter = reply instanceof RequestResult.NotDelivered refused ? refused.retryAfter() : Duration.ZERO;
+        Duration retryAfter =
+                reply instanceof RequestResult.NotDelivered refused ? refused.retryAfter() : Duration.ZERO;
         TimeUnit.NANOSECONDS.sleep(Math.min(Math.max(retryAfter.toNanos(), PAUSE.toNanos()), end - System.nanoTime()));
     }
 }

@@ -80,7 +80,8 @@ public final class CoordinatorClient {
             boolean await) {
         return observer.observe(
                 "commit",
-                headers -> decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), await));
+                headers ->
+                        decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), await));
     }
 
     /**

@@ -144,7 +144,8 @@ final class CoordinatorTransport {
      *
      * @param nodeOffset 0 for the preferred node, 1 for the next
      */
-    BlockingConnections.Response sendOnce(int nodeOffset, String path, byte[] body, Duration timeout) throws IOException {
+    BlockingConnections.Response sendOnce(int nodeOffset, String path, byte[] body, Duration timeout)
+            throws IOException {
         String refusal = clusterCheck.refusal();
         if (refusal != null) {
             throw new IOException(refusal);
@@ -167,13 +168,15 @@ final class CoordinatorTransport {
     }
 
     RequestResult send(String method, String path, @Nullable String body, Duration budget) {
-        return send((node, timeout) -> attempt(node, request(method, path, body, node, timeout)), RequestBudget.of(budget));
+        return send(
+                (node, timeout) -> attempt(node, request(method, path, body, node, timeout)), RequestBudget.of(budget));
     }
 
     /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
         return send(
-                (node, timeout) -> attempt(node, withHeaders(headers, request("POST", path, body, node, timeout))), requestBudget);
+                (node, timeout) -> attempt(node, withHeaders(headers, request("POST", path, body, node, timeout))),
+                requestBudget);
     }
 
     /** Posts a commit that needs a voting round first. */
@@ -187,7 +190,12 @@ final class CoordinatorTransport {
      * @param await false if the caller commits all branches itself and needs only the decision
      */
     RequestResult commit(
-            GroupedCommit commit, String path, String body, Map<String, String> headers, RequestBudget requestBudget, boolean await) {
+            GroupedCommit commit,
+            String path,
+            String body,
+            Map<String, String> headers,
+            RequestBudget requestBudget,
+            boolean await) {
         return send(
                 (node, timeout) -> groups(node)
                         .submit(
@@ -199,7 +207,8 @@ final class CoordinatorTransport {
                                                 node,
                                                 await
                                                         ? commitRequest(path, body, headers, node, timeout)
-                                                        : withHeaders(headers, request("POST", path, body, node, timeout))))),
+                                                        : withHeaders(
+                                                                headers, request("POST", path, body, node, timeout))))),
                 requestBudget);
     }
 
@@ -234,9 +243,12 @@ final class CoordinatorTransport {
     }
 
     /** Builds a commit request that also waits for the branches, unless the response might then exceed the timeout. */
-    private HttpRequest commitRequest(String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
+    private HttpRequest commitRequest(
+            String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
         HttpRequest request = withHeaders(headers, request("POST", path, body, node, timeout));
-        return settings.awaitsCompletion() && timeout.compareTo(MIN_AWAIT_TIMEOUT) > 0 ? withHeaders(AWAIT_HEADERS, request) : request;
+        return settings.awaitsCompletion() && timeout.compareTo(MIN_AWAIT_TIMEOUT) > 0
+                ? withHeaders(AWAIT_HEADERS, request)
+                : request;
     }
 
     private static HttpRequest withHeaders(Map<String, String> headers, HttpRequest request) {
@@ -256,7 +268,8 @@ final class CoordinatorTransport {
                             () -> attempt(node, request("POST", path, legacyBody, node, timeout));
                     return legacyNodes.contains(node)
                             ? fallback.get()
-                            : legacyNodes.withFallback(node, attempt(node, request("POST", path, body, node, timeout)), fallback);
+                            : legacyNodes.withFallback(
+                                    node, attempt(node, request("POST", path, body, node, timeout)), fallback);
                 },
                 RequestBudget.of(budget));
     }
@@ -269,7 +282,9 @@ final class CoordinatorTransport {
         List<Endpoint> nodes = nodeList.get();
         int count = Math.max(1, nodes.size());
         int first = preferredIndex(nodes);
-        return new RequestRunner(new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, requestBudget).run();
+        return new RequestRunner(
+                        new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, requestBudget)
+                .run();
     }
 
     /** Maps the positions in one request's plan to the nodes that are current at each attempt. */
@@ -337,8 +352,8 @@ final class CoordinatorTransport {
         // The future of sendAsync completes in the common pool, regardless of the client's executor.
         CompletableFuture<HttpResponse<String>> call =
                 threads.call(() -> client.send(request, headers -> new BoundedBody()));
-        CompletableFuture<RequestResult> reply = call.handle(
-                (response, failure) -> failure == null ? read(request, response) : failureResult(request, unwrap(failure)));
+        CompletableFuture<RequestResult> reply = call.handle((response, failure) ->
+                failure == null ? read(request, response) : failureResult(request, unwrap(failure)));
         // A response that cannot be read, for any reason, counts as lost.
         reply = reply.exceptionally(failure -> failureResult(request, unwrap(failure)));
         // Canceling the reply cancels the HTTP call.

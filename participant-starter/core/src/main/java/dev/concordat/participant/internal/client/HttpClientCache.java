@@ -35,8 +35,9 @@ final class HttpClientCache {
         if (node.address() != null) {
             return byAddress.compute(
                             node,
-                            (unused, cached) ->
-                                    cached != null && Objects.equals(cached.context, context) ? cached : create(context, node))
+                            (unused, cached) -> cached != null && Objects.equals(cached.context, context)
+                                    ? cached
+                                    : create(context, node))
                     .client;
         }
         CachedClient current = shared;

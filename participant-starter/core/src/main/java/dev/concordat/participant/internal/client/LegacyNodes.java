@@ -39,7 +39,9 @@ final class LegacyNodes {
      * older version understands.
      */
     CompletableFuture<RequestResult> withFallback(
-            Endpoint node, CompletableFuture<RequestResult> first, Supplier<CompletableFuture<RequestResult>> fallback) {
+            Endpoint node,
+            CompletableFuture<RequestResult> first,
+            Supplier<CompletableFuture<RequestResult>> fallback) {
         CompletableFuture<RequestResult> result = first.thenCompose(reply -> {
             if (!isInvalidRequest(reply)) {
                 return CompletableFuture.completedFuture(reply);

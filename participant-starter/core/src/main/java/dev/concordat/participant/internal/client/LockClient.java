@@ -76,7 +76,8 @@ public final class LockClient {
 
     /** Acquires a timed lock. */
     public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
-        return sendForLock(name, path -> put(path, maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
+        return sendForLock(
+                name, path -> put(path, maxWait, remaining -> new TimedLockRequest(holder, ttl, null, remaining)));
     }
 
     /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
@@ -144,10 +145,13 @@ public final class LockClient {
         }
         long deadline = System.nanoTime() + maxWait.toNanos();
         for (int nodeOffset = 0; ; nodeOffset++) {
-            Duration remaining = Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+            Duration remaining =
+                    Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
             String body = json.write(request.apply(remaining.isZero() ? null : remaining));
-            RequestResult result = transport.sendAndWait(nodeOffset, "PUT", path, Map.of(), body, remaining.plus(BUDGET));
-            boolean exhausted = nodeOffset >= transport.nodeCount() - 1 && System.nanoTime() - deadline > BUDGET.toNanos();
+            RequestResult result =
+                    transport.sendAndWait(nodeOffset, "PUT", path, Map.of(), body, remaining.plus(BUDGET));
+            boolean exhausted =
+                    nodeOffset >= transport.nodeCount() - 1 && System.nanoTime() - deadline > BUDGET.toNanos();
             if (result instanceof RequestResult.Responded || exhausted) {
                 return reply(result);
             }

@@ -99,7 +99,9 @@ final class NodeLookup {
             return List.of(hostEndpoint);
         }
         // An HTTPS request to an address has that address as its Host header, which a load balancer may not route.
-        return hostEndpoint.isSecure() ? Stream.concat(Stream.of(hostEndpoint), nodes.stream()).toList() : nodes;
+        return hostEndpoint.isSecure()
+                ? Stream.concat(Stream.of(hostEndpoint), nodes.stream()).toList()
+                : nodes;
     }
 
     private static boolean hasHostName(URI url) {

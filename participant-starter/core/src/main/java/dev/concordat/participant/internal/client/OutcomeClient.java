@@ -29,7 +29,8 @@ final class OutcomeClient {
         String body = json.write(new OutcomesRequest(inquiries));
         String legacyBody = json.write(new OutcomesRequest(
                 inquiries.stream().map(Inquiry::withoutParticipant).toList()));
-        if (transport.sendWithFallback("/v1/outcomes", body, legacyBody, budget) instanceof RequestResult.Responded response
+        if (transport.sendWithFallback("/v1/outcomes", body, legacyBody, budget)
+                        instanceof RequestResult.Responded response
                 && response.status() == OK) {
             try {
                 return Optional.of(json.read(response.body(), OutcomesResponse.class));

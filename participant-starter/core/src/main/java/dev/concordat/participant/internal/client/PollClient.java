@@ -55,7 +55,8 @@ public final class PollClient {
         // order.
         boolean probe = Boolean.TRUE.equals(request.idle());
         int nodeOffset = probe
-                ? Math.floorMod(skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodeCount() - 1), nodeCount())
+                ? Math.floorMod(
+                        skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodeCount() - 1), nodeCount())
                 : skipped.get();
         try {
             Duration limit =
@@ -64,8 +65,8 @@ public final class PollClient {
                     transport.sendOnce(nodeOffset, PollRequest.PATH, Json.wire().writeBytes(request), limit);
             if (response.status() != 200) {
                 String line = response.body().replaceAll("\\s+", " ");
-                throw new IOException(
-                        "status " + response.status() + " " + line.substring(0, Math.min(line.length(), MAX_ERROR_LENGTH)));
+                throw new IOException("status " + response.status() + " "
+                        + line.substring(0, Math.min(line.length(), MAX_ERROR_LENGTH)));
             }
             PollResponse polled = Json.wire().read(response.body(), PollResponse.class);
             if (probe && polled.order() != null) {

@@ -26,7 +26,12 @@ final class RequestRunner {
     private final BlockingQueue<AttemptResult> results = new LinkedBlockingQueue<>();
     private final List<CompletableFuture<RequestResult>> attempts = new ArrayList<>();
 
-    RequestRunner(NodeSender nodeSender, RequestTimeouts timeouts, HedgeBudget hedges, int first, RequestBudget requestBudget) {
+    RequestRunner(
+            NodeSender nodeSender,
+            RequestTimeouts timeouts,
+            HedgeBudget hedges,
+            int first,
+            RequestBudget requestBudget) {
         long now = System.nanoTime();
         this.nodeSender = nodeSender;
         this.plan = new RequestPlan(

@@ -103,8 +103,8 @@ public final class ClusterMonitor implements AutoCloseable {
         List<Future<?>> firstChecks = new ArrayList<>();
         threads.setCorePoolSize(clusters.all().size() + 1);
         for (Cluster cluster : clusters.all()) {
-            cluster.setShare(
-                    shares.getOrDefault(cluster.id(), new ClusterShare(cluster.share().weight(), true)));
+            cluster.setShare(shares.getOrDefault(
+                    cluster.id(), new ClusterShare(cluster.share().weight(), true)));
             if (clusters.hasMultiple() && checked.add(cluster.id())) {
                 firstChecks.add(startChecks(cluster));
             }

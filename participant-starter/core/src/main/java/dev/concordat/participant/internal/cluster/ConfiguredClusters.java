@@ -72,7 +72,8 @@ public final class ConfiguredClusters implements ClusterSource {
                     "Set the service name under which all clusters register.");
         }
         if (!read.discoverClusters()
-                && shares(read, Map.of()).values().stream().allMatch(clusterShare -> clusterShare.effectiveWeight() == 0)) {
+                && shares(read, Map.of()).values().stream()
+                        .allMatch(clusterShare -> clusterShare.effectiveWeight() == 0)) {
             throw new InvalidSettingException(
                     "Every coordinator cluster is draining or has weight 0, so none could decide a new transaction.",
                     "Leave at least one cluster with a positive weight and draining=false.");
@@ -125,8 +126,14 @@ public final class ConfiguredClusters implements ClusterSource {
     /** A configured weight overrides the registry's. Either side can drain a cluster. */
     private Map<String, ClusterShare> shares(ClustersProperties configured, Map<String, ClusterShare> found) {
         Map<String, ClusterShare> shares = new TreeMap<>(found);
-        shares.put(defaultId, override(found.getOrDefault(defaultId, ClusterShare.DEFAULT), configured.weight(), configured.draining()));
-        configured.clusters()
+        shares.put(
+                defaultId,
+                override(
+                        found.getOrDefault(defaultId, ClusterShare.DEFAULT),
+                        configured.weight(),
+                        configured.draining()));
+        configured
+                .clusters()
                 .forEach((id, entry) -> shares.put(
                         id, override(shares.getOrDefault(id, ClusterShare.DEFAULT), entry.weight(), entry.draining())));
         return shares;

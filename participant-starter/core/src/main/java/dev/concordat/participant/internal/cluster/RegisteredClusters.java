@@ -26,8 +26,8 @@ public final class RegisteredClusters {
                 shares.merge(
                         id,
                         share(entry.metadata()),
-                        (one, other) ->
-                                new ClusterShare(Math.min(one.weight(), other.weight()), one.draining() || other.draining()));
+                        (one, other) -> new ClusterShare(
+                                Math.min(one.weight(), other.weight()), one.draining() || other.draining()));
             }
         }
         return shares;

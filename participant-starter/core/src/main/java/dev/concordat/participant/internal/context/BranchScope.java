@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.BranchClusterCheck;
+import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -138,7 +138,8 @@ public final class BranchScope {
 
     /** Explains to the operator of the called service why a read-only scope rejected a write. */
     public static String explainRejection(String description) {
-        return "this call is read-only, but " + description + ". It was made during a global transaction by a service that"
+        return "this call is read-only, but " + description
+                + ". It was made during a global transaction by a service that"
                 + " does not list the called host. At that service, add the host to concordat.propagation.hosts. Adding"
                 + " it to concordat.propagation.excluded-hosts instead gives up atomicity: its writes stay when the"
                 + " transaction aborts";

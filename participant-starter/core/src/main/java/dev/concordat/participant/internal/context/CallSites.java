@@ -54,7 +54,8 @@ public final class CallSites {
 
     /** Creates a finder for the given application packages and their subpackages. */
     public CallSites(List<String> applicationPackages) {
-        this.isApplication = name -> applicationPackages.stream().anyMatch(packageName -> isInPackage(packageName, name));
+        this.isApplication =
+                name -> applicationPackages.stream().anyMatch(packageName -> isInPackage(packageName, name));
     }
 
     private static boolean isInPackage(String packageName, String name) {

@@ -174,7 +174,8 @@ public final class ContextSnapshot {
         scope.branches()
                 .setRollbackOnly(
                         "failed-work",
-                        "a task on another thread failed, and no caller waits for its result: " + callSite + ": " + failure
+                        "a task on another thread failed, and no caller waits for its result: " + callSite + ": "
+                                + failure
                                 + ". Catch the exception in the task if the transaction may commit without it");
     }
 

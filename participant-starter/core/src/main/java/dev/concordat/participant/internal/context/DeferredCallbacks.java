@@ -49,7 +49,8 @@ public final class DeferredCallbacks {
         }
         List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
         List<TransactionSynchronization> deferred = all.stream()
-                .filter(callback -> !(callback instanceof DeferredSynchronization) && SynchronizationClassifier.needsOutcome(callback))
+                .filter(callback -> !(callback instanceof DeferredSynchronization)
+                        && SynchronizationClassifier.needsOutcome(callback))
                 .toList();
         if (deferred.isEmpty()) {
             return;

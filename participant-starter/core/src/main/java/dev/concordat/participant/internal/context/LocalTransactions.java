@@ -34,7 +34,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
     }
 
     /** Creates the listener for one transaction manager, with the packages whose transactions are never branches. */
-    public LocalTransactions(BooleanSupplier participates, boolean defersStatements, IndependentPackages independentPackages) {
+    public LocalTransactions(
+            BooleanSupplier participates, boolean defersStatements, IndependentPackages independentPackages) {
         this.independentPackages = independentPackages;
         this.participates = participates;
         this.defersStatements = defersStatements;
@@ -63,7 +64,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private boolean committing;
         private final List<LastWrite> lastWrites = new ArrayList<>(0);
 
-        private LocalTransaction(LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
+        private LocalTransaction(
+                LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
             this.manager = manager;
             this.execution = execution;
             this.scope = scope;
@@ -81,7 +83,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
          * an after-rollback callback begins does not.
          */
         private boolean belongsToGlobalTransaction() {
-            List<LocalTransaction> ended = stack().stream().filter(this::isInCallbackOf).toList();
+            List<LocalTransaction> ended =
+                    stack().stream().filter(this::isInCallbackOf).toList();
             return ended.isEmpty()
                     ? RequiresNew.isIncomingCall(scope)
                     : ended.stream().anyMatch(local -> local.committing);
@@ -89,7 +92,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
         /** A transaction that is already running its completion callbacks does not count as suspended. */
         private boolean suspends(LocalTransaction outer) {
-            return outer.manager == manager && outer.scope == scope && !outer.completing && !outer.execution.isCompleted();
+            return outer.manager == manager
+                    && outer.scope == scope
+                    && !outer.completing
+                    && !outer.execution.isCompleted();
         }
 
         private boolean isInCallbackOf(LocalTransaction ended) {
@@ -192,7 +198,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
         Optional<LocalTransaction> unused = innermost();
         Deque<LocalTransaction> transactions = stack();
-        transactions.addLast(new LocalTransaction(this, transaction, BranchScope.current().orElse(null)));
+        transactions.addLast(
+                new LocalTransaction(this, transaction, BranchScope.current().orElse(null)));
         STACK.set(transactions);
     }
 
@@ -223,7 +230,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-        remove(transaction).ifPresent(commitFailure == null ? LocalTransaction::onCommit : LocalTransaction::onRollback);
+        remove(transaction)
+                .ifPresent(commitFailure == null ? LocalTransaction::onCommit : LocalTransaction::onRollback);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.ParticipantBacklog;
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LeaseReply.Kind;
+import dev.concordat.participant.internal.client.ParticipantBacklog;
 import dev.concordat.participant.internal.client.PollClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.delivery.OrderDelivery.Settings;

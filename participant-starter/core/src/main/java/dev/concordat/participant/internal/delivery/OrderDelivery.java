@@ -161,7 +161,9 @@ public final class OrderDelivery {
     /** Waits for the prepared branches. The clusters share one time limit. */
     public void drain() {
         long deadline = System.nanoTime() + settings.drain().toNanos();
-        byCluster.values().forEach(delivery -> delivery.drain(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
+        byCluster
+                .values()
+                .forEach(delivery -> delivery.drain(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
     }
 
     /** Drains, deregisters and stops polling. */

@@ -75,7 +75,9 @@ final class OrderExecutor {
 
     /** Commits branches of a transaction that is decided; returns whether all of them are committed within the time. */
     boolean commitOwn(List<BranchKey> branches, Duration timeout) {
-        return commit(branches, ownBranches -> phaseTwo.execute(Order.COMMIT, ownBranches, timeout), timeout).values().stream()
+        return commit(branches, ownBranches -> phaseTwo.execute(Order.COMMIT, ownBranches, timeout), timeout)
+                .values()
+                .stream()
                 .allMatch(result -> result.result() == CommitResult.DONE);
     }
 
@@ -85,7 +87,8 @@ final class OrderExecutor {
                     + ", but the service polled cluster " + cluster.id());
         }
         List<BranchResult> results = new ArrayList<>();
-        observation(order).observe(() -> dispatch(order).forEach((key, result) -> results.add(toBranchResult(key, result))));
+        observation(order)
+                .observe(() -> dispatch(order).forEach((key, result) -> results.add(toBranchResult(key, result))));
         return results;
     }
 

@@ -178,7 +178,8 @@ final class OrderPoller {
         }
     }
 
-    private PollRequest request(int slot, boolean longPoll, @Nullable String order, @Nullable List<BranchResult> results) {
+    private PollRequest request(
+            int slot, boolean longPoll, @Nullable String order, @Nullable List<BranchResult> results) {
         return new PollRequest(
                 participant.value(), channel, slot, longPoll ? PollRequest.MAX_TIMEOUT : null, order, results);
     }
@@ -214,7 +215,9 @@ final class OrderPoller {
     /** While no coordinator responds, one slot goes on trying; the orders of the others time out and are sent again. */
     private synchronized @Nullable PollRequest retryRequest(PollRequest request) {
         openSlots.remove(request.slot());
-        if (!running || request.idle() != null || (failures > client.nodeCount() * MAX_OPEN_POLLS && !openSlots.isEmpty())) {
+        if (!running
+                || request.idle() != null
+                || (failures > client.nodeCount() * MAX_OPEN_POLLS && !openSlots.isEmpty())) {
             return null;
         }
         if (request.timeout() == null && failures <= client.nodeCount()) {

@@ -84,8 +84,9 @@ public final class ParticipantHealth {
             }
             details.put("prepared", databaseStatus.prepared().size());
             details.put("oldestInDoubtSeconds", databaseStatus.oldestSeconds());
-            List<String> unfinishable =
-                    entry.database().mayHavePreparedBranches() ? entry.database().unfinishable() : List.of();
+            List<String> unfinishable = entry.database().mayHavePreparedBranches()
+                    ? entry.database().unfinishable()
+                    : List.of();
             if (!unfinishable.isEmpty()) {
                 details.put("unfinishable", unfinishable);
             }
@@ -93,8 +94,8 @@ public final class ParticipantHealth {
             findings.add("the database of '" + entry.source() + "' could not be checked: " + e);
         }
         if (entry.database().isStandby()) {
-            findings.add("the database of '" + entry.source()
-                    + "' is a standby: branches are refused until it is promoted");
+            findings.add(
+                    "the database of '" + entry.source() + "' is a standby: branches are refused until it is promoted");
         }
         details.put("admitsBranches", dataSources.admission().admits(entry));
         return details;

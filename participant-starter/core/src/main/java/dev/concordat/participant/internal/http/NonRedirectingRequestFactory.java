@@ -38,7 +38,9 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
      * @param followRedirects whether the application wants redirects to be followed
      */
     public NonRedirectingRequestFactory(
-            ClientHttpRequestFactory configured, Supplier<ClientHttpRequestFactory> nonRedirecting, boolean followRedirects) {
+            ClientHttpRequestFactory configured,
+            Supplier<ClientHttpRequestFactory> nonRedirecting,
+            boolean followRedirects) {
         this.configured = configured;
         this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
         this.followRedirects = followRedirects;

@@ -198,8 +198,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         }
     }
 
-    private static <T extends @Nullable Object, E extends Throwable> T runWithoutTransaction(GlobalTransactionCallback<T, E> callback)
-            throws E {
+    private static <T extends @Nullable Object, E extends Throwable> T runWithoutTransaction(
+            GlobalTransactionCallback<T, E> callback) throws E {
         BranchScope.Binding binding = BranchScope.bindNone();
         try {
             return callback.execute(null);

@@ -20,7 +20,8 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
 
     private static final long serialVersionUID = 1L;
 
-    private static final String TRANSACTION_ADVISOR_BEAN = "org.springframework.transaction.config.internalTransactionAdvisor";
+    private static final String TRANSACTION_ADVISOR_BEAN =
+            "org.springframework.transaction.config.internalTransactionAdvisor";
 
     private final transient Pointcut pointcut;
     private final transient Advice advice;
@@ -48,7 +49,9 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
      */
     @Override
     public int getOrder() {
-        return beans != null && beans.containsBean(TRANSACTION_ADVISOR_BEAN) && beans.getBean(TRANSACTION_ADVISOR_BEAN) instanceof Ordered ordered
+        return beans != null
+                        && beans.containsBean(TRANSACTION_ADVISOR_BEAN)
+                        && beans.getBean(TRANSACTION_ADVISOR_BEAN) instanceof Ordered ordered
                 ? ordered.getOrder()
                 : Ordered.LOWEST_PRECEDENCE;
     }

@@ -58,7 +58,8 @@ final class GlobalTransactionalSource {
             }
         }
         return Optional.ofNullable(found)
-                .map(annotation -> new Attributes(options(annotation, method, type), LockExpressions.parse(method, annotation.locks())));
+                .map(annotation -> new Attributes(
+                        options(annotation, method, type), LockExpressions.parse(method, annotation.locks())));
     }
 
     private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {

@@ -4,8 +4,8 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.BranchClusterCheck;
+import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Cluster;
@@ -89,7 +89,12 @@ final class Initiator {
                 };
         boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
         return new BranchScope(
-                id, registry, timeout, System::nanoTime, prepare, locking ? clusters.defaultOwner() : clusters.choose(id));
+                id,
+                registry,
+                timeout,
+                System::nanoTime,
+                prepare,
+                locking ? clusters.defaultOwner() : clusters.choose(id));
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */
@@ -100,11 +105,14 @@ final class Initiator {
         }
         if (scope.branches().rollbackOnly().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
-            scope.prepareEnlistments()
-                    .forEach(result -> scope.branches().recordHeldVote(result.branch(), result.vote(), result.detail()));
+            scope.prepareEnlistments().forEach(result -> scope.branches()
+                    .recordHeldVote(result.branch(), result.vote(), result.detail()));
         }
         CompletionIntent intent = scope.branches().completionIntent();
-        scope.endEnlistments(intent instanceof CompletionIntent.Abort ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        scope.endEnlistments(
+                intent instanceof CompletionIntent.Abort
+                        ? HeldEnlistment.Outcome.ABORTED
+                        : HeldEnlistment.Outcome.KEPT);
         LeftOutLog.write(scope, intent);
         abortMisplaced(scope);
         execute(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent));
@@ -189,7 +197,8 @@ final class Initiator {
      */
     private CommitReply commit(BranchScope scope, List<BranchRequest> branches) {
         List<BranchKey> ownKeys = ownPreparedBranches(scope, branches);
-        OwnBranches.Commit ownCommit = ownKeys.isEmpty() ? null : ownBranches.get().beforeCommit(ownKeys);
+        OwnBranches.Commit ownCommit =
+                ownKeys.isEmpty() ? null : ownBranches.get().beforeCommit(ownKeys);
         boolean soleWriter = ownCommit != null
                 && branches.stream()
                                 .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
@@ -207,7 +216,8 @@ final class Initiator {
                 clusters.get(scope.cluster()).recordFailure();
             }
             if (reply instanceof CommitReply.Unknown) {
-                abortInBackground(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
+                abortInBackground(
+                        scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
             }
         }
         if (reply instanceof CommitReply.Committed committed && !committed.completed()) {
@@ -249,7 +259,8 @@ final class Initiator {
                 return;
             }
             Duration remaining = Duration.ofNanos(deadline - System.nanoTime());
-            incompleteCommits.report(id, coordinators(scope).awaitCompletion(id, branches, remaining), settings.awaitCompletion());
+            incompleteCommits.report(
+                    id, coordinators(scope).awaitCompletion(id, branches, remaining), settings.awaitCompletion());
         } catch (RuntimeException e) {
             // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
@@ -258,7 +269,8 @@ final class Initiator {
 
     private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step) {
         CompletionIntent.Abort abort = step.abort();
-        String reason = sanitizeReason(abort.cause().reason() + ": " + abort.cause().detail());
+        String reason =
+                sanitizeReason(abort.cause().reason() + ": " + abort.cause().detail());
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope).abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());

@@ -31,8 +31,9 @@ final class LocalTransactionSuspender {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             return new Suspended(List.of());
         }
-        Suspended suspended = new Suspended(
-                managers.get().stream().filter(LocalTransactionSuspender::canSuspend).toList());
+        Suspended suspended = new Suspended(managers.get().stream()
+                .filter(LocalTransactionSuspender::canSuspend)
+                .toList());
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             suspended.resume(false);
             throw new IllegalTransactionStateException("Cannot suspend the open local transaction, because no"

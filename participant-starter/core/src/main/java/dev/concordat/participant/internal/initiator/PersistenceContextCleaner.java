@@ -15,7 +15,8 @@ final class PersistenceContextCleaner {
 
     private static final boolean JPA_PRESENT = ClassUtils.isPresent(
                     "org.springframework.orm.jpa.EntityManagerHolder", PersistenceContextCleaner.class.getClassLoader())
-            && ClassUtils.isPresent("jakarta.persistence.EntityManager", PersistenceContextCleaner.class.getClassLoader());
+            && ClassUtils.isPresent(
+                    "jakarta.persistence.EntityManager", PersistenceContextCleaner.class.getClassLoader());
 
     private PersistenceContextCleaner() {}
 

@@ -80,7 +80,8 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                     .acquire(
                             scope.transaction(),
                             wait,
-                            remaining -> new TransactionLocksRequest(locks, remaining, timeout(scope, maxTimeout), null, callee));
+                            remaining -> new TransactionLocksRequest(
+                                    locks, remaining, timeout(scope, maxTimeout), null, callee));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);

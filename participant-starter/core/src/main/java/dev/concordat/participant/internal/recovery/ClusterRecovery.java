@@ -39,7 +39,11 @@ public final class ClusterRecovery {
 
     /** Creates the recovery of branches that have waited at least {@code grace}. */
     public ClusterRecovery(
-            ParticipantName participant, ResourceRouter resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
+            ParticipantName participant,
+            ResourceRouter resource,
+            Clusters clusters,
+            PhaseTwo phaseTwo,
+            Duration grace) {
         this.clusters = clusters;
         this.resource = resource;
         this.grace = grace;

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.recovery;
 
+import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
-import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -78,7 +78,8 @@ public final class InDoubtResolver {
                         branch -> cluster.owns(branch.branch()) && branch.age().compareTo(LATE_THRESHOLD) > 0)) {
             onLate.run();
         }
-        RecoveryPlan plan = new RecoveryPlan(participant, cluster.asOwner(true), inDoubt, waitingSince, System.nanoTime(), limits);
+        RecoveryPlan plan =
+                new RecoveryPlan(participant, cluster.asOwner(true), inDoubt, waitingSince, System.nanoTime(), limits);
         Step step = plan.start();
         while (!(step instanceof Step.Done)) {
             step = next(plan, step);

@@ -166,7 +166,9 @@ public final class Lease {
             // The coordinators are reachable and respond to inquiries, so branches may begin.
             contact.onRegistered(Duration.ZERO);
             update(new Status(
-                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED, null, terms.mayGetUrl() ? null : NO_DELIVERY_MESSAGE));
+                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED,
+                    null,
+                    terms.mayGetUrl() ? null : NO_DELIVERY_MESSAGE));
             return;
         }
         if (reply.problem() == null) {

@@ -64,7 +64,8 @@ public final class StartupRecovery implements AutoCloseable {
             Timing timing) {
         PhaseTwo phaseTwo = new PhaseTwo(resource, THREADS, timing.executionTimeout());
         Duration effectiveGrace = grace.compareTo(timing.minAge()) < 0 ? grace : timing.minAge();
-        ClusterRecovery recovery = new ClusterRecovery(owner.participant(), resource, clusters, phaseTwo, effectiveGrace);
+        ClusterRecovery recovery =
+                new ClusterRecovery(owner.participant(), resource, clusters, phaseTwo, effectiveGrace);
 
         StartupRecovery created = new StartupRecovery(resource, recovery::run, blocking, phaseTwo, timing);
         created.resolvable = clusters::containsOwnerOf;

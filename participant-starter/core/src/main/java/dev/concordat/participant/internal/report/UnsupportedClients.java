@@ -55,6 +55,7 @@ public final class UnsupportedClients implements Participation.Source {
         }
         Class<?> type = ClassUtils.resolveClassName(name, loader);
         return Arrays.stream(beans.getBeanNamesForType(type, false, false))
-                .map(bean -> new Participation(type.getSimpleName(), bean, Participation.Status.NOT_PARTICIPATING, reason));
+                .map(bean ->
+                        new Participation(type.getSimpleName(), bean, Participation.Status.NOT_PARTICIPATING, reason));
     }
 }

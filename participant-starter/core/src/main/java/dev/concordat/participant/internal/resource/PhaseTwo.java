@@ -117,12 +117,13 @@ public final class PhaseTwo implements AutoCloseable {
         rejected.forEach(task -> task.cancel(false));
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<BranchKey, OrderResult> results = new LinkedHashMap<>();
-        tasks.forEach(
-                (branch, task) -> awaitResult(order, branch, task, deadline).ifPresent(result -> results.put(branch, result)));
+        tasks.forEach((branch, task) ->
+                awaitResult(order, branch, task, deadline).ifPresent(result -> results.put(branch, result)));
         return results;
     }
 
-    private static Optional<OrderResult> awaitResult(Order order, BranchKey branch, FutureTask<OrderResult> task, long deadline) {
+    private static Optional<OrderResult> awaitResult(
+            Order order, BranchKey branch, FutureTask<OrderResult> task, long deadline) {
         if (task.isCancelled()) {
             return retryLater(order, "too many branches are waiting");
         }

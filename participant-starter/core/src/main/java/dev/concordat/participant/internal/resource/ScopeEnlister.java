@@ -56,7 +56,10 @@ public final class ScopeEnlister implements Enlister {
         }
         BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
         return Optional.of(new ScopeEnlistment(
-                scope, branch, LocalWorkResolver.of(operation), !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
+                scope,
+                branch,
+                LocalWorkResolver.of(operation),
+                !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
     }
 
     private void admit(BranchScope scope, ParticipantResource resource) {

@@ -31,7 +31,9 @@ final class ScopeEnlistment implements Enlistment {
     }
 
     private BranchKey key(BranchId id) {
-        return includesCluster ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
+        return includesCluster
+                ? StoredKeys.stored(scope.key(id), scope.cluster().id())
+                : scope.key(id);
     }
 
     @Override

@@ -32,7 +32,9 @@ public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
     }
 
     static BranchKey stored(BranchKey key, String defaultCluster) {
-        return key.cluster() != null || defaultCluster.equals(ClusterIds.STANDARD) ? key : withCluster(defaultCluster, key);
+        return key.cluster() != null || defaultCluster.equals(ClusterIds.STANDARD)
+                ? key
+                : withCluster(defaultCluster, key);
     }
 
     BranchKey stored(BranchKey key) {

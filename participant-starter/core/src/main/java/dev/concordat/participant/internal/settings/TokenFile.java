@@ -51,7 +51,8 @@ public final class TokenFile implements Supplier<List<String>> {
     }
 
     /** Like {@link #clientToken(String, String)}, for the token property of another cluster. */
-    public static @Nullable Supplier<String> clientToken(String property, @Nullable String token, @Nullable String file) {
+    public static @Nullable Supplier<String> clientToken(
+            String property, @Nullable String token, @Nullable String file) {
         Supplier<List<String>> source = of(property, token, file, 1);
         return source == null ? null : () -> source.get().get(0);
     }

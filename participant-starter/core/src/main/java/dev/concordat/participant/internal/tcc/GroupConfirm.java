@@ -30,7 +30,8 @@ final class GroupConfirm {
 
     private final Function<List<BranchKey>, Set<BranchKey>> batch;
     private final Duration timeout;
-    private final ExpiringCache<BranchKey, String> methodNames = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
+    private final ExpiringCache<BranchKey, String> methodNames =
+            new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
     private final Queue<PendingConfirm> waiting = new ConcurrentLinkedQueue<>();
     private final ReentrantLock batchLock = new ReentrantLock();
 

@@ -41,14 +41,18 @@ final class MySqlTccStore extends TccStore {
         }
         return enlistment
                 .call()
-                .map(call -> jdbc.queryForList(findTombstoneSql(), keyParameters(call)).isEmpty())
+                .map(call -> jdbc.queryForList(findTombstoneSql(), keyParameters(call))
+                        .isEmpty())
                 .orElse(true);
     }
 
     @Override
     Optional<Call> close(BranchKey key, State finalState) {
-        Optional<Call> call = jdbc.query(lockOpenSql(finalState), TccStore::mapCall, keyParameters(key, owner.clusterOf(key))).stream()
-                .findFirst();
+        Optional<Call> call =
+                jdbc
+                        .query(lockOpenSql(finalState), TccStore::mapCall, keyParameters(key, owner.clusterOf(key)))
+                        .stream()
+                        .findFirst();
         if (call.isPresent()) {
             jdbc.update(closeRowSql(finalState), keyParameters(key));
             insertFenceRow(key, finalState);

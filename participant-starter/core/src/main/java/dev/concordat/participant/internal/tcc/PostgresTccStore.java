@@ -56,7 +56,13 @@ final class PostgresTccStore extends TccStore {
                 + " select *, " + setLocally("lock_timeout", "0", HANDLER_WAIT_SECONDS + "s") + " from opened";
         String cluster = owner.clusterOf(key);
         return jdbc
-                .query(sql, TccStore::mapCall, join(keyParameters(key, cluster), keyParameters(key), keyParameters(key, cluster, finalState.fenceKind())))
+                .query(
+                        sql,
+                        TccStore::mapCall,
+                        join(
+                                keyParameters(key, cluster),
+                                keyParameters(key),
+                                keyParameters(key, cluster, finalState.fenceKind())))
                 .stream()
                 .findFirst();
     }

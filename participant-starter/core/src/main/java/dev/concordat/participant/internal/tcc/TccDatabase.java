@@ -73,12 +73,13 @@ final class TccDatabase {
     /** Runs the starter's own statements in a new local transaction. It avoids a JPA manager, which may need a tenant. */
     <T extends @Nullable Object, E extends Throwable> T inStoreTransaction(Work<T, E> work) throws E {
         // Only the application's manager can suspend its own transaction.
-        return run(TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, REQUIRES_NEW, work);
+        return run(
+                TransactionSynchronizationManager.hasResource(dataSource) ? manager : jdbcManager, REQUIRES_NEW, work);
     }
 
     /** Runs the application's work in a new local transaction, outside any global one. */
-    <T extends @Nullable Object, E extends Throwable> T inIndependentTransaction(TransactionDefinition definition, Work<T, E> work)
-            throws E {
+    <T extends @Nullable Object, E extends Throwable> T inIndependentTransaction(
+            TransactionDefinition definition, Work<T, E> work) throws E {
         return run(manager, definition, work);
     }
 
@@ -87,15 +88,16 @@ final class TccDatabase {
         ExemptWrites.Exemption exemption = ExemptWrites.begin();
         try {
             store();
-            return complete(transactionManager, transactionManager.getTransaction(definition), requireBoundConnection(work));
+            return complete(
+                    transactionManager, transactionManager.getTransaction(definition), requireBoundConnection(work));
         } finally {
             exemption.close();
         }
     }
 
     /** Runs a try in a new local transaction that commits immediately, while the thread stays in the global transaction. */
-    <T extends @Nullable Object, E extends Throwable> T inTryTransaction(TransactionDefinition definition, Work<T, E> work)
-            throws E {
+    <T extends @Nullable Object, E extends Throwable> T inTryTransaction(
+            TransactionDefinition definition, Work<T, E> work) throws E {
         return TccDatabase.<T, E>complete(
                 manager, TccCalls.beginTry(() -> manager.getTransaction(definition)), status -> {
                     if (LocalTransactions.innermost()

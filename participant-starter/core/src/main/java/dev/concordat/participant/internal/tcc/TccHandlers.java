@@ -33,7 +33,9 @@ final class TccHandlers {
 
     /** Whether the method is known and has no confirm handler. */
     boolean lacksConfirm(String name) {
-        return methods.findByName(name).filter(method -> method.confirm() == null).isPresent();
+        return methods.findByName(name)
+                .filter(method -> method.confirm() == null)
+                .isPresent();
     }
 
     void run(BranchKey branch, TccStore.Call call, boolean confirm) throws Throwable {

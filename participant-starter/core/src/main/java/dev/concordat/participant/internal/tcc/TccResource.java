@@ -34,7 +34,8 @@ final class TccResource {
     private final TccBackOff backOff = new TccBackOff(System::nanoTime);
 
     /** The record's state after an attempt to close it, which is null if there is no record, or why the attempt failed. */
-    private record AttemptResult(@Nullable State state, @Nullable String error) {}
+    private record AttemptResult(
+            @Nullable State state, @Nullable String error) {}
 
     TccResource(
             TccDatabase database,
@@ -108,8 +109,8 @@ final class TccResource {
         // No state means that the key is taken by a branch of another cluster, which also rejects a late try.
         return attemptResult.state() == null || attemptResult.state() == State.CANCELLED
                 ? RollbackOutcome.done()
-                : RollbackOutcome.retry("the TCC branch is " + attemptResult.state().text()
-                        + " and cannot be cancelled; an operator must check it");
+                : RollbackOutcome.retry("the TCC branch is "
+                        + attemptResult.state().text() + " and cannot be cancelled; an operator must check it");
     }
 
     /** Runs the handler that an operator has named in the record. Its cluster may be gone, so it is not queried. */
@@ -144,7 +145,8 @@ final class TccResource {
             return new AttemptResult(null, e.getMessage());
         } catch (Throwable e) {
             if (attempt.method() == null) {
-                return new AttemptResult(null, "the record is unreachable, or locked by a running try or handler: " + e);
+                return new AttemptResult(
+                        null, "the record is unreachable, or locked by a running try or handler: " + e);
             }
             String error = handlers.recordFailure(attempt.method(), confirm, e);
             if (attempt.hasStalled()) {

@@ -70,7 +70,8 @@ final class TccResources {
                         : Optional.empty());
     }
 
-    private TccResource resource(PlatformTransactionManager manager, DataSource dataSource, ParticipantComponents participant) {
+    private TccResource resource(
+            PlatformTransactionManager manager, DataSource dataSource, ParticipantComponents participant) {
         return byManager.computeIfAbsent(manager, key -> {
             TccDatabase database = new TccDatabase(manager, dataSource, participant.schema());
             return new TccResource(

@@ -84,8 +84,9 @@ record TccRouter(String name, @Nullable TccResource primary, TccResources resour
     @Override
     public List<PreparedBranch> inDoubt() {
         List<PreparedBranch> waiting = new ArrayList<>();
-        for (TccStore.OpenRecord openRecord :
-                primary == null ? List.<TccStore.OpenRecord>of() : primary.scan().listOpen()) {
+        for (TccStore.OpenRecord openRecord : primary == null
+                ? List.<TccStore.OpenRecord>of()
+                : primary.scan().listOpen()) {
             BranchKey branch = openRecord.branch().branch();
             if (resources.all().stream().anyMatch(resource -> resource.isPaused(branch))) {
                 continue;

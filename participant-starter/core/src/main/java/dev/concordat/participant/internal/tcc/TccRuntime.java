@@ -70,7 +70,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
      *
      * @param components returns null if the starter is disabled or the application has no DataSource
      */
-    public TccRuntime(ApplicationContext context, TccMethods methods, Supplier<@Nullable ParticipantComponents> components) {
+    public TccRuntime(
+            ApplicationContext context, TccMethods methods, Supplier<@Nullable ParticipantComponents> components) {
         this.methods = methods;
         // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
         this.managers = new TccManagers(
@@ -80,7 +81,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 context,
                 methods,
                 values,
-                (name, handler, failure) -> failureListeners.forEach(listener -> listener.onFailure(name, handler, failure)));
+                (name, handler, failure) ->
+                        failureListeners.forEach(listener -> listener.onFailure(name, handler, failure)));
         this.resources = new TccResources(managers, handlers);
         this.components = SingletonSupplier.ofNullable(components);
     }
@@ -155,7 +157,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             // A database that no method uses may be read-only, such as a replica.
             boolean more = database.isUsed() && database.isSupported();
             while (more && !Thread.currentThread().isInterrupted()) {
-                more = database.inStoreTransaction(status -> database.store().purge(before, PURGE_BATCH)) == PURGE_BATCH;
+                more = database.inStoreTransaction(status -> database.store().purge(before, PURGE_BATCH))
+                        == PURGE_BATCH;
             }
         }
     }

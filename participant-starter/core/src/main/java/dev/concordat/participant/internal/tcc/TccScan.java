@@ -52,7 +52,9 @@ final class TccScan {
     }
 
     List<TccStore.OpenRecord> listOpen() {
-        boolean due = scanRequested.getAndSet(false) || !lastScan.isEmpty() || System.nanoTime() - scannedAt >= IDLE_INTERVAL.toNanos();
+        boolean due = scanRequested.getAndSet(false)
+                || !lastScan.isEmpty()
+                || System.nanoTime() - scannedAt >= IDLE_INTERVAL.toNanos();
         if (closed || !due || !database.isSupported()) {
             return List.of();
         }
@@ -60,7 +62,8 @@ final class TccScan {
                 database.inStoreTransaction(status -> database.store().listOpen());
         lastScan = found;
         scannedAt = System.nanoTime();
-        findFinishedElsewhere(found.stream().map(openRecord -> openRecord.branch().branch()).collect(Collectors.toSet()));
+        findFinishedElsewhere(
+                found.stream().map(openRecord -> openRecord.branch().branch()).collect(Collectors.toSet()));
         return found;
     }
 

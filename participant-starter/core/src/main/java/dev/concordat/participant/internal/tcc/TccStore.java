@@ -145,7 +145,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     final void insertTombstone(BranchKey key) {
         jdbc.update(
                 "insert into " + table + " " + COLUMNS
-                        + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true" + durableCommitClause()
+                        + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true"
+                        + durableCommitClause()
                         + " " + ifAbsentClause(),
                 keyParameters(key, owner.clusterOf(key)));
     }

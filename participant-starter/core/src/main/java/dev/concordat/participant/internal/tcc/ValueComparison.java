@@ -181,7 +181,8 @@ final class ValueComparison {
         Map<@Nullable Object, @Nullable Object> unmatched = new LinkedHashMap<>();
         byFingerprint(copies).forEach(copy -> unmatched.put(copy, copy));
         return compareSizes(path, elements.size(), copies.size())
-                .or(() -> firstDifference(byFingerprint(elements), element -> removeMatch(path + "[*]", element, unmatched)));
+                .or(() -> firstDifference(
+                        byFingerprint(elements), element -> removeMatch(path + "[*]", element, unmatched)));
     }
 
     /** Puts the elements of equal sets in a similar order, so that one without {@code equals} finds its match early. */
@@ -220,7 +221,9 @@ final class ValueComparison {
     }
 
     private static Optional<String> compareSizes(String path, int size, int copySize) {
-        return size == copySize ? Optional.empty() : mismatch(path, "with " + copySize + " elements instead of " + size);
+        return size == copySize
+                ? Optional.empty()
+                : mismatch(path, "with " + copySize + " elements instead of " + size);
     }
 
     private static boolean isEqual(Object value, Object copy) {

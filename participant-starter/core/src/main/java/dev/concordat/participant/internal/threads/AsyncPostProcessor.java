@@ -93,8 +93,9 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            Object attribute =
-                    call instanceof ProxyMethodInvocation invocation ? invocation.getUserAttribute(SNAPSHOT_ATTRIBUTE) : null;
+            Object attribute = call instanceof ProxyMethodInvocation invocation
+                    ? invocation.getUserAttribute(SNAPSHOT_ATTRIBUTE)
+                    : null;
             if (!(attribute instanceof ContextSnapshot snapshot)) {
                 return call.proceed();
             }

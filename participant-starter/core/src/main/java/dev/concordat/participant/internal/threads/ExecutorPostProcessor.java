@@ -38,7 +38,8 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     }
 
     /** Applies the starter's decorator around the executor's existing one. */
-    private record ChainedDecorator(TaskDecorator outer, @Nullable TaskDecorator existing) implements TaskDecorator {
+    private record ChainedDecorator(
+            TaskDecorator outer, @Nullable TaskDecorator existing) implements TaskDecorator {
         @Override
         public Runnable decorate(Runnable task) {
             return outer.decorate(existing == null ? task : existing.decorate(task));
@@ -100,8 +101,8 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
             return;
         }
         if (!(existing instanceof ChainedDecorator)) {
-            setter.accept(
-                    new ChainedDecorator(excluded.get().contains(name) ? ExecutorPostProcessor::withoutTransaction : outer, existing));
+            setter.accept(new ChainedDecorator(
+                    excluded.get().contains(name) ? ExecutorPostProcessor::withoutTransaction : outer, existing));
             LOG.debug("Decorated an executor, executor={}", name);
         }
     }

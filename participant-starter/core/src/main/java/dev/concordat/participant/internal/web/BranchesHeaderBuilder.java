@@ -95,7 +95,8 @@ final class BranchesHeaderBuilder {
             registry.recordProblem(problem);
         }
         registry.seal();
-        scope.endEnlistments(registry.rollbackOnly().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        scope.endEnlistments(
+                registry.rollbackOnly().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
         return registry.report();
     }
 
@@ -131,8 +132,9 @@ final class BranchesHeaderBuilder {
         }
         Set<BranchKey> withdrawn =
                 withdrawal.withdraw(prepared.stream().map(this::key).toList());
-        List<BranchId> rolledBack =
-                prepared.stream().filter(branch -> withdrawn.contains(key(branch))).toList();
+        List<BranchId> rolledBack = prepared.stream()
+                .filter(branch -> withdrawn.contains(key(branch)))
+                .toList();
         if (rolledBack.size() < prepared.size()) {
             LOG.warn(
                     "Could not roll back the branches of a failed call immediately, so"

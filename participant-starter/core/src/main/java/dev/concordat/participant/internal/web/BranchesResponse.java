@@ -29,12 +29,19 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     private final BranchesHeaderBuilder headerBuilder;
     private final boolean compactAccepted;
 
-    BranchesResponse(HttpServletResponse response, BranchScope scope, BranchesHeaderBuilder headerBuilder, boolean compactAccepted) {
+    BranchesResponse(
+            HttpServletResponse response,
+            BranchScope scope,
+            BranchesHeaderBuilder headerBuilder,
+            boolean compactAccepted) {
         this(new ContentCachingResponseWrapper(response), scope, headerBuilder, compactAccepted);
     }
 
     private BranchesResponse(
-            ContentCachingResponseWrapper buffer, BranchScope scope, BranchesHeaderBuilder headerBuilder, boolean compactAccepted) {
+            ContentCachingResponseWrapper buffer,
+            BranchScope scope,
+            BranchesHeaderBuilder headerBuilder,
+            boolean compactAccepted) {
         super(buffer);
         this.buffer = buffer;
         this.scope = scope;

@@ -106,9 +106,12 @@ public final class Callbacks {
         Order order = Order.valueOf(action.toUpperCase(Locale.ROOT));
         boolean forOtherInstance =
                 request.instance() != null && !request.instance().equals(instance);
-        Map<BranchKey, OrderResult> orderResults =
-                forOtherInstance ? phaseTwo.executeForOtherInstance(order, branches) : phaseTwo.execute(order, branches);
-        return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json.writeBytes(response(orderResults)));
+        Map<BranchKey, OrderResult> orderResults = forOtherInstance
+                ? phaseTwo.executeForOtherInstance(order, branches)
+                : phaseTwo.execute(order, branches);
+        return ResponseEntity.ok()
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(json.writeBytes(response(orderResults)));
     }
 
     private static CallbackResponse response(Map<BranchKey, OrderResult> orderResults) {

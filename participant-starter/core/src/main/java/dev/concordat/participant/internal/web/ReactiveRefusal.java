@@ -49,8 +49,8 @@ public final class ReactiveRefusal implements WebFilter {
     private static Mono<Void> serveReadOnly(ServerWebExchange exchange, WebFilterChain chain, ReadOnlyHeader marker) {
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
         ServerHttpResponse response = exchange.getResponse();
-        response.beforeCommit(
-                () -> Mono.fromRunnable(() -> scope.branches().globalAbortCause().ifPresent(cause -> response.getHeaders()
+        response.beforeCommit(() ->
+                Mono.fromRunnable(() -> scope.branches().globalAbortCause().ifPresent(cause -> response.getHeaders()
                         .set(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()))));
         HttpMethod method = exchange.getRequest().getMethod();
         if (!SAFE.contains(method)) {

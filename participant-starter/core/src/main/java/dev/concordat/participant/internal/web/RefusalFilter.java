@@ -36,7 +36,8 @@ public final class RefusalFilter extends OncePerRequestFilter {
         }
     }
 
-    private static boolean respond(HttpServletRequest request, HttpServletResponse response, RefusalResponse refusalResponse)
+    private static boolean respond(
+            HttpServletRequest request, HttpServletResponse response, RefusalResponse refusalResponse)
             throws IOException {
         if (BranchContextFilter.isInTransaction(request)) {
             response.resetBuffer();

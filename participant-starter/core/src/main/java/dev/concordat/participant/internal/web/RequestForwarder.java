@@ -145,10 +145,12 @@ final class RequestForwarder {
         }
     }
 
-    private HttpRequest buildRequest(HttpServletRequest request, TransactionHeader header, URI base) throws IOException {
+    private HttpRequest buildRequest(HttpServletRequest request, TransactionHeader header, URI base)
+            throws IOException {
         String query = request.getQueryString();
         String path = request.getRequestURI().substring(request.getContextPath().length());
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(base + path + (query == null ? "" : "?" + query)))
+        HttpRequest.Builder builder = HttpRequest.newBuilder(
+                        URI.create(base + path + (query == null ? "" : "?" + query)))
                 .timeout(header.timeLeft().plus(CONNECT_TIMEOUT))
                 .method(request.getMethod(), body(request));
         for (String name : Collections.list(request.getHeaderNames())) {

@@ -20,7 +20,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param connection its own connection; null if it cannot store messages
  */
 record SendingTransaction(
-        LocalTransactions.@Nullable LocalTransaction tracked, @Nullable Connection connection) {
+        LocalTransactions.@Nullable LocalTransaction tracked,
+        @Nullable Connection connection) {
 
     /** Returns the thread's innermost transaction; null if there is none whose rollback could still withhold a message. */
     static @Nullable SendingTransaction current(BranchScope scope) {
@@ -28,7 +29,8 @@ record SendingTransaction(
         if (synchronizing && !TransactionSynchronizationManager.isActualTransactionActive()) {
             return null;
         }
-        LocalTransactions.LocalTransaction tracked = LocalTransactions.innermost().orElse(null);
+        LocalTransactions.LocalTransaction tracked =
+                LocalTransactions.innermost().orElse(null);
         ConnectionHolder holder = tracked == null ? null : holderOf(tracked);
         if (tracked == null || (holder != null && isSuspended(holder))) {
             return synchronizing ? new SendingTransaction(null, null) : null;

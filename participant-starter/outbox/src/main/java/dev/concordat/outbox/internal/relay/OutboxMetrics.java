@@ -52,7 +52,9 @@ public final class OutboxMetrics implements MeterBinder {
                         () -> measure(reading -> reading.committed().failing(), Double::sum))
                 .description("Messages whose last attempt failed, each of which holds up its key")
                 .register(registry);
-        Gauge.builder("concordat.outbox.held", () -> measure(reading -> reading.held().messages(), Double::sum))
+        Gauge.builder(
+                        "concordat.outbox.held",
+                        () -> measure(reading -> reading.held().messages(), Double::sum))
                 .description("Held messages, which wait for the outcome of their transaction")
                 .register(registry);
         Gauge.builder(

@@ -103,7 +103,10 @@ final class Relay {
             Thread.sleep(Math.min(repeats * 5L, MAX_IDLE_PAUSE_MILLIS));
             var unused = wakeUps.tryAcquire(interval, TimeUnit.MILLISECONDS);
         } else if (roundResult != RoundResult.PROGRESS && !stopping) {
-            Thread.sleep(roundResult == RoundResult.BUSY ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis()) : interval);
+            Thread.sleep(
+                    roundResult == RoundResult.BUSY
+                            ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis())
+                            : interval);
         }
     }
 

@@ -69,8 +69,9 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     FenceKind finish(BranchKey branch, List<Long> ids, FenceKind requested) {
         return inDurableTransaction(connection -> {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
-            String insert =
-                    requested == FenceKind.WORK ? fence.insertWork(owner, branch) : fence.insertTombstone(owner, branch);
+            String insert = requested == FenceKind.WORK
+                    ? fence.insertWork(owner, branch)
+                    : fence.insertTombstone(owner, branch);
             FenceKind stored = jdbc.update(table.dialect().ifAbsent(insert)) == 1
                     ? requested
                     : outcome(jdbc, branch).orElseThrow();

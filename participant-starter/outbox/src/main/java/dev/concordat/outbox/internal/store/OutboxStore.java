@@ -131,8 +131,8 @@ public final class OutboxStore {
         OutboxTable outboxTable = table();
         return new JdbcTemplate(dataSource)
                 .query(
-                        "select count(*), count(last_error), " + outboxTable.dialect().oldestSeconds + " from " + outboxTable.name()
-                                + " where participant = ? and " + condition,
+                        "select count(*), count(last_error), " + outboxTable.dialect().oldestSeconds + " from "
+                                + outboxTable.name() + " where participant = ? and " + condition,
                         (row, number) -> new Backlog(row.getLong(1), row.getLong(2), Math.max(0, row.getDouble(3))),
                         owner)
                 .get(0);

@@ -1,15 +1,14 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.NonClosingConnection;
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.database.Databases;
-import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
+import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.PooledService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +9,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
@@ -104,7 +104,8 @@ class FailoverIT {
     void aPrepareThatTheStandbyLacksIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_terminate_backend");
-            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("lost answer"))))
+            assertThatThrownBy(() ->
+                            fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("lost answer"))))
                     .isInstanceOf(SQLException.class);
             interrupted.join();
 
@@ -123,7 +124,8 @@ class FailoverIT {
     void aPrepareWhoseWaitWasCanceledIsNoYesVote() {
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
-            assertThatThrownBy(() -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("canceled"))))
+            assertThatThrownBy(
+                            () -> fixture.inBranch(connection -> JdbcFixture.execute(connection, insert("canceled"))))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("synchronous standby");
             interrupted.join();

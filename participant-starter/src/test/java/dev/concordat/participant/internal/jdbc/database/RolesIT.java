@@ -1,12 +1,12 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -180,8 +180,8 @@ class RolesIT {
     void branchThatPhaseTwoCannotFinishIsNotPrepared() throws Exception {
         BranchScope.Binding binding = fixture.begin();
         try (Connection connection = fixture.connect(as("rotated", "r").connect())) {
-            assertThatThrownBy(() ->
-                            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))
+            assertThatThrownBy(() -> JdbcFixture.local(
+                            connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("phase two, which connects there as concordat, may not finish");
         } finally {
@@ -223,7 +223,9 @@ class RolesIT {
         }
         try (Connection connection = admin.connect()) {
             JdbcFixture.execute(connection, "grant rotated to concordat");
-            assertThat(fixture.resource().execute(Order.COMMIT, rotated.key("1")).result())
+            assertThat(fixture.resource()
+                            .execute(Order.COMMIT, rotated.key("1"))
+                            .result())
                     .isEqualTo(CommitResult.DONE);
             JdbcFixture.execute(connection, "revoke rotated from concordat");
         }
@@ -240,8 +242,8 @@ class RolesIT {
         }
         try {
             JdbcFixture rotated = new JdbcFixture(as("rotated", "r"));
-            assertThatThrownBy(() ->
-                            rotated.inBranch(connection -> JdbcFixture.execute(connection, "insert into own values (1)")))
+            assertThatThrownBy(() -> rotated.inBranch(
+                            connection -> JdbcFixture.execute(connection, "insert into own values (1)")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("GRANT SELECT, INSERT ON concordat_fence");
         } finally {

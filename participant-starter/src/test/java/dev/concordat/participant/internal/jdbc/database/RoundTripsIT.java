@@ -1,14 +1,14 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.CountingProxy;
-import dev.concordat.participant.internal.jdbc.NonClosingConnection;
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.CountingProxy;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
@@ -138,8 +138,9 @@ class RoundTripsIT {
         try (Connection phaseTwoConnection = phaseTwo.getConnection()) {
             JdbcFixture.execute(phaseTwoConnection, "select pg_stat_force_next_flush()");
         }
-        return Long.parseLong(
-                new JdbcFixture(direct).query("select wal_sync from pg_stat_wal").get(0));
+        return Long.parseLong(new JdbcFixture(direct)
+                .query("select wal_sync from pg_stat_wal")
+                .get(0));
     }
 
     @Test
@@ -179,7 +180,8 @@ class RoundTripsIT {
 
     private void insertOn(Connection physical, String text) throws SQLException {
         try (Connection connection = fixture.connect(new NonClosingConnection(physical))) {
-            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('" + text + "')"));
+            JdbcFixture.local(
+                    connection, local -> JdbcFixture.execute(local, "insert into note values ('" + text + "')"));
             connection.setAutoCommit(true);
         }
     }
@@ -203,10 +205,13 @@ class RoundTripsIT {
             inBranch(connection -> JdbcFixture.execute(connection, "select scribble()"));
 
             assertThat(wire.roundTrips()).as("round trips: %s", wire.texts()).isEqualTo(roundTrips);
-            assertThat(fixture.resource().execute(Order.COMMIT, fixture.key("1")).result())
+            assertThat(fixture.resource()
+                            .execute(Order.COMMIT, fixture.key("1"))
+                            .result())
                     .isEqualTo(CommitResult.DONE);
         }
-        assertThat(fixture.query("select text from note where length(text) = 36")).hasSize(2);
+        assertThat(fixture.query("select text from note where length(text) = 36"))
+                .hasSize(2);
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.NonClosingConnection;
-import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +8,8 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -371,8 +371,8 @@ class StatementsIT {
         BranchScope.Binding binding = fixture.begin();
         fixture.resource().execute(Order.ABORT, fixture.key("1"));
         try (Connection connection = fixture.connect()) {
-            assertThatThrownBy(() ->
-                            JdbcFixture.local(connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))
+            assertThatThrownBy(() -> JdbcFixture.local(
+                            connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining("has already ended; this work came too late");
         } finally {

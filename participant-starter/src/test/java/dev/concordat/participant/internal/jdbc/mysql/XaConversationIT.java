@@ -101,9 +101,10 @@ class XaConversationIT {
         call("1", () -> fixture.write("a"));
         CompletableFuture<Void> slow = CompletableFuture.runAsync(
                 () -> call("2", () -> fixture.jdbc.queryForList("select sleep(100) from note")));
-        await().atMost(Duration.ofSeconds(60))
-                .until(() ->
-                        fixture.plain.queryForList("show processlist").toString().contains("sleep(100)"));
+        await().atMost(Duration.ofSeconds(60)).until(() -> fixture.plain
+                .queryForList("show processlist")
+                .toString()
+                .contains("sleep(100)"));
 
         assertThat(fixture.send(Order.ABORT, key)).isEqualTo(AbortResult.DONE);
 

@@ -87,7 +87,9 @@ class XaCrashIT {
         String xid = Xid.of(new Gid(XaFixture.OWNER, key, LIMIT), fixture.database.name())
                 .sql();
         try (Connection connection = DriverManager.getConnection(
-                fixture.database.url() + "&useResetConnection=true", fixture.database.user(), fixture.database.password())) {
+                fixture.database.url() + "&useResetConnection=true",
+                fixture.database.user(),
+                fixture.database.password())) {
             JdbcFixture.execute(connection, "xa start " + xid);
             JdbcFixture.execute(connection, "insert into note (text) values ('a')");
             JdbcFixture.execute(connection, new FenceTable(FenceTable.NAME).insertWork(XaFixture.OWNER, key));

@@ -85,9 +85,10 @@ class XaPhaseTwoIT {
     @Test
     void branchThatWasRolledBackByHandIsAHazard() {
         BranchKey prepared = fixture.prepare("a");
-        Gid gid =
-                new Gid(XaFixture.OWNER, prepared, fixture.resource.inDoubt().get(0).timeout());
-        fixture.plain.execute("xa rollback " + Xid.of(gid, fixture.database.name()).sql());
+        Gid gid = new Gid(
+                XaFixture.OWNER, prepared, fixture.resource.inDoubt().get(0).timeout());
+        fixture.plain.execute(
+                "xa rollback " + Xid.of(gid, fixture.database.name()).sql());
 
         assertThat(fixture.send(Order.COMMIT, prepared)).isEqualTo(CommitResult.HAZARD);
     }
@@ -168,7 +169,8 @@ class XaPhaseTwoIT {
             assertThat(row.now())
                     .isBetween(Instant.now().minusSeconds(600), Instant.now().plusSeconds(600));
         });
-        assertThat(fence.findExpired(XaFixture.OWNER, week, first.get(1).position(), 2)).hasSize(1);
+        assertThat(fence.findExpired(XaFixture.OWNER, week, first.get(1).position(), 2))
+                .hasSize(1);
         assertThat(fence.missingDeleteGrant()).isEmpty();
         assertThat(fence.delete(
                         XaFixture.OWNER,
@@ -183,7 +185,8 @@ class XaPhaseTwoIT {
     @Test
     void phaseOneTakesTwoRoundTripsOnMariaDbAndFourOnMySql() throws IOException, SQLException {
         try (RoundTripCounter trips = new RoundTripCounter(MySqlServer.shared().port());
-                XaFixture counted = new XaFixture(fixture.database, trips.before(fixture.database), XaFixture.OWNER, "i-1");
+                XaFixture counted =
+                        new XaFixture(fixture.database, trips.before(fixture.database), XaFixture.OWNER, "i-1");
                 Connection connection = counted.dataSource.getConnection()) {
             Consumer<String> transaction = text -> {
                 try {

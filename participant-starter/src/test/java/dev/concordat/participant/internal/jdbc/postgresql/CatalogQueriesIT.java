@@ -39,7 +39,8 @@ class CatalogQueriesIT {
     private static final Pattern CATALOG_QUERY =
             Pattern.compile("(?s)(?!.*[\\x01;])(select|with) .*(\\bpg_|to_regclass).*[^' (]");
 
-    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final Database database =
+            JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
     private final JdbcFixture fixture = new JdbcFixture(database).withTables();
 
     @BeforeAll
@@ -102,7 +103,8 @@ class CatalogQueriesIT {
             lockTheViews(other);
             JdbcFixture.execute(other, "update note set text = 'held'");
 
-            assertThatThrownBy(() -> fresh.inBranch(branch -> JdbcFixture.execute(branch, "update note set text = 'mine'")))
+            assertThatThrownBy(() ->
+                            fresh.inBranch(branch -> JdbcFixture.execute(branch, "update note set text = 'mine'")))
                     .hasMessageContaining("lock-timeout")
                     .hasMessageContaining("note");
         }

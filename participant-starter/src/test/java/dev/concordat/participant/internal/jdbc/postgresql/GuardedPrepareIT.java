@@ -42,7 +42,8 @@ class GuardedPrepareIT {
     private static final FenceTable FENCE = FenceLocation.inSchema("public");
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(200);
 
-    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final Database database =
+            JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
     private final DriverManagerDataSource dataSource =
             new DriverManagerDataSource(database.url(), database.user(), database.password());
     private final JdbcTemplate jdbc = new JdbcTemplate(dataSource);
@@ -70,7 +71,8 @@ class GuardedPrepareIT {
 
     private static void prepare(Connection connection, Gid gid) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
+            statement.execute(
+                    GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(LOCK_TIMEOUT.toMillis() + "ms"), FENCE, ""));
         }
     }
 

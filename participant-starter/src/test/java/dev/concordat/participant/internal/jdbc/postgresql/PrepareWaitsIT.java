@@ -21,7 +21,8 @@ class PrepareWaitsIT {
 
     private static final Duration SHORT = Duration.ofMillis(300);
 
-    private final Database database = JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
+    private final Database database =
+            JdbcFixture.withShortTimeout(PostgresServer.shared().createDatabase());
     private final JdbcFixture fixture = new JdbcFixture(database).withLockTimeout(SHORT);
 
     @BeforeAll
@@ -45,7 +46,8 @@ class PrepareWaitsIT {
                     SQLException.class,
                     () -> JdbcFixture.execute(
                             waiting,
-                            GuardedPrepare.sql(gid, GuardedPrepare.setLockTimeout(SHORT.toMillis() + "ms"), fence, "")));
+                            GuardedPrepare.sql(
+                                    gid, GuardedPrepare.setLockTimeout(SHORT.toMillis() + "ms"), fence, "")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
         }
@@ -59,7 +61,8 @@ class PrepareWaitsIT {
 
             SQLException thrown = catchThrowableOfType(
                     SQLException.class,
-                    () -> fixture.inBranch(connection -> JdbcFixture.execute(connection, "insert into line values ('row')")));
+                    () -> fixture.inBranch(
+                            connection -> JdbcFixture.execute(connection, "insert into line values ('row')")));
 
             assertThat(thrown.getSQLState()).isEqualTo(PostgresStates.LOCK_NOT_AVAILABLE);
         }

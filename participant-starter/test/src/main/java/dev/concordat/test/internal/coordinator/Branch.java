@@ -56,7 +56,8 @@ final class Branch {
     boolean agreesWith(Branch other) {
         Vote thisVote = vote();
         Vote otherVote = other.vote();
-        return participant().equals(other.participant()) && (thisVote == null || otherVote == null || thisVote == otherVote);
+        return participant().equals(other.participant())
+                && (thisVote == null || otherVote == null || thisVote == otherVote);
     }
 
     /** Whether the branch has yet to acknowledge the decision. */

@@ -91,7 +91,8 @@ final class CommitLoad {
         return TransactionId.of(System.currentTimeMillis(), random);
     }
 
-    private Result run(int callers, int batchSize, List<Integer> ports, RequestSender requestSender) throws InterruptedException {
+    private Result run(int callers, int batchSize, List<Integer> ports, RequestSender requestSender)
+            throws InterruptedException {
         Queue<Long> nanos = new ConcurrentLinkedQueue<>();
         AtomicLong refused = new AtomicLong();
         Duration before = cpu();

@@ -95,7 +95,9 @@ final class OverloadRun {
                 due = switch (group.pace()) {
                     // Jitter, so that callers do not all retry at the same moment.
                     case BACK_OFF ->
-                        isServed ? now : now + SECONDS.toNanos(connection.retryAfter()) + randomBelow(SECONDS.toNanos(1));
+                        isServed
+                                ? now
+                                : now + SECONDS.toNanos(connection.retryAfter()) + randomBelow(SECONDS.toNanos(1));
                     case IMMEDIATE -> now;
                     case FIXED_RATE -> due + ((now - due) / group.period() + 1) * group.period();
                 };

@@ -42,7 +42,8 @@ final class Experiments {
             long to = System.nanoTime();
             List<Call> calls = clients.drain();
             commitCheck.check(calls);
-            List<Call> recentCalls = Stream.of(earlier, calls).flatMap(List::stream).toList();
+            List<Call> recentCalls =
+                    Stream.of(earlier, calls).flatMap(List::stream).toList();
             clusterGaps.add(Gaps.ofCluster(recentCalls, from, to));
             worstClientGaps.add(Gaps.ofWorstClient(recentCalls, from, to));
             failed += calls.stream().filter(call -> !call.committed()).count();

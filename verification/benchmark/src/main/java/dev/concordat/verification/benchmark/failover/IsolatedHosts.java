@@ -1,7 +1,7 @@
 package dev.concordat.verification.benchmark.failover;
 
-import dev.concordat.verification.chaos.host.Firewall;
 import dev.concordat.verification.chaos.host.CleanupGuard;
+import dev.concordat.verification.chaos.host.Firewall;
 import dev.concordat.verification.chaos.host.Host;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.PacketRule;

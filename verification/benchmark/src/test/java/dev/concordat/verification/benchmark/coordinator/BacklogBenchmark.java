@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.CpuUsage;
 import dev.concordat.verification.support.KeepAliveConnection;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.Profile;
-import dev.concordat.verification.support.CpuUsage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,7 +86,8 @@ class BacklogBenchmark {
         long begin = System.nanoTime();
         SmallNode node = SmallNode.start(data);
         long millis = millisSince(begin);
-        System.out.println(Profile.ofStartup("ready after " + millis + " ms, with a backlog", CpuUsage.of(node.handle())));
+        System.out.println(
+                Profile.ofStartup("ready after " + millis + " ms, with a backlog", CpuUsage.of(node.handle())));
         return node;
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.benchmark.failover.AckingParticipant;
+import dev.concordat.verification.support.CpuUsage;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.Profile;
-import dev.concordat.verification.support.CpuUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,8 +117,7 @@ class LargeBacklogBenchmark {
         }
     }
 
-    private static double commitMicros(String way, SmallNode node, AckingParticipant bank)
-            throws InterruptedException {
+    private static double commitMicros(String way, SmallNode node, AckingParticipant bank) throws InterruptedException {
         CommitLoad.Result result = new CommitLoad(List.of(node.handle()), bank.url(), Duration.ofSeconds(5))
                 .batched(4, 16, List.of(node.port()));
         assertThat(result.refused()).as("calls refused %s", way).isZero();

@@ -72,7 +72,10 @@ class OverloadBenchmark {
     }
 
     private static List<OverloadRun.Callers> baseline(Kind kind) {
-        return List.of(kind == Kind.TENFOLD ? OverloadRun.withBackoff(USUAL / GROUP, GROUP) : OverloadRun.withBackoff(USUAL, 1));
+        return List.of(
+                kind == Kind.TENFOLD
+                        ? OverloadRun.withBackoff(USUAL / GROUP, GROUP)
+                        : OverloadRun.withBackoff(USUAL, 1));
     }
 
     private List<OverloadRun.Callers> overload(Kind kind, double capacity) {

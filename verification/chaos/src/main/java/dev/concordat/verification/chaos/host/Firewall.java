@@ -62,7 +62,8 @@ public final class Firewall {
 
     private static Stream<String> lines(Host host, PacketRule rule) {
         return switch (rule) {
-            case PacketRule.Drop drop -> line(host, drop.from(), drop.to(), probabilityMatch(drop.percent()) + "-j DROP");
+            case PacketRule.Drop drop ->
+                line(host, drop.from(), drop.to(), probabilityMatch(drop.percent()) + "-j DROP");
             case PacketRule.Reject reject ->
                 line(host, reject.from(), reject.to(), "-p tcp -j REJECT --reject-with tcp-reset");
             case PacketRule.Queue queue ->

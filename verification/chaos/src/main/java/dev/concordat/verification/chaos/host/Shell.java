@@ -31,8 +31,8 @@ public final class Shell {
             Thread.ofVirtual().start(() -> killAfterTimeout(process));
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
-                throw new IllegalStateException(
-                        "%s ended with %d: %s".formatted(String.join(" ", command), process.exitValue(), output.strip()));
+                throw new IllegalStateException("%s ended with %d: %s"
+                        .formatted(String.join(" ", command), process.exitValue(), output.strip()));
             }
             return output;
         } catch (IOException e) {

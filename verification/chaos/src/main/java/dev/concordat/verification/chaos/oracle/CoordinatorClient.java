@@ -66,13 +66,15 @@ public final class CoordinatorClient {
         history.invoke(client, "new", "BEGIN", node);
         Response response = send(node, "POST", "/v1/transactions", "{\"timeout\":\"" + TIMEOUT + "\"}");
         String id = response.body().path("transaction").asString("");
-        ObservedResult result = ResponseClassifier.classify(Operation.BEGIN, response.status(), response.slug(), response.body());
+        ObservedResult result =
+                ResponseClassifier.classify(Operation.BEGIN, response.status(), response.slug(), response.body());
         if (result != ObservedResult.ACTIVE || id.isEmpty()) {
-            history.recordEvent(History.outcome(result), Map.of("what", "BEGIN", "where", node, "detail", response.toString()));
+            history.recordEvent(
+                    History.outcome(result), Map.of("what", "BEGIN", "where", node, "detail", response.toString()));
             return null;
         }
-        history.observe(
-                new Observation(id, Operation.BEGIN, node, invoked, history.now(), ObservedResult.ACTIVE, response.toString()));
+        history.observe(new Observation(
+                id, Operation.BEGIN, node, invoked, history.now(), ObservedResult.ACTIVE, response.toString()));
         return id;
     }
 
@@ -121,7 +123,8 @@ public final class CoordinatorClient {
 
     /** Returns the leader as reported by the node, or null. */
     public @Nullable String leaderReportedBy(String node) {
-        JsonNode leader = send(node, "GET", "/v1/cluster", "", STATUS_TIMEOUT).body().path("leader");
+        JsonNode leader =
+                send(node, "GET", "/v1/cluster", "", STATUS_TIMEOUT).body().path("leader");
         return leader.isString() ? leader.stringValue() : null;
     }
 
@@ -133,9 +136,12 @@ public final class CoordinatorClient {
         return recordResponse(transaction, operation, node, invoked, response);
     }
 
-    private ObservedResult recordResponse(String transaction, Operation operation, String node, long invoked, Response response) {
-        ObservedResult result = ResponseClassifier.classify(operation, response.status(), response.slug(), response.body());
-        history.observe(new Observation(transaction, operation, node, invoked, history.now(), result, response.toString()));
+    private ObservedResult recordResponse(
+            String transaction, Operation operation, String node, long invoked, Response response) {
+        ObservedResult result =
+                ResponseClassifier.classify(operation, response.status(), response.slug(), response.body());
+        history.observe(
+                new Observation(transaction, operation, node, invoked, history.now(), result, response.toString()));
         return result;
     }
 

@@ -97,7 +97,8 @@ public final class DirectLoad {
     }
 
     /** Sends the same commit to one node after another until there is a decision. */
-    private void commitWithRetry(String client, String first, String transaction, String body, BooleanSupplier running) {
+    private void commitWithRetry(
+            String client, String first, String transaction, String body, BooleanSupplier running) {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         String node = first;
         for (long backoff = 50; System.nanoTime() < deadline; backoff = Math.min(1_000, backoff * 2)) {

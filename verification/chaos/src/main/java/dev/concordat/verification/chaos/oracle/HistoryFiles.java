@@ -36,8 +36,8 @@ public final class HistoryFiles {
                     value(each),
                     "transfer"));
         }
-        reads.forEach(balanceRead -> calls.add(
-                new JepsenHistory.Call(balanceRead.atNanos(), balanceRead.atNanos(), "ok", "read", null, balanceRead.cents(), "databases")));
+        reads.forEach(balanceRead -> calls.add(new JepsenHistory.Call(
+                balanceRead.atNanos(), balanceRead.atNanos(), "ok", "read", null, balanceRead.cents(), "databases")));
         write(directory, "bank", calls);
     }
 

@@ -27,8 +27,9 @@ final class Linearization {
                 .filter(call -> isInformative(call.result()))
                 .sorted(Comparator.comparingLong(Observation::invokedNanos))
                 .toList();
-        this.indeterminate =
-                calls.stream().filter(call -> call.result() == ObservedResult.UNKNOWN).toList();
+        this.indeterminate = calls.stream()
+                .filter(call -> call.result() == ObservedResult.UNKNOWN)
+                .toList();
     }
 
     /**

@@ -67,8 +67,9 @@ public final class QuiescentAudit {
         if (!unsettled.isEmpty()) {
             violations.add("transfers have no final answer a minute after healing: " + unsettled);
         }
-        violations.addAll(
-                retryUntilClean(remaining(healed, DRAIN_TIMEOUT), () -> describe("transactions are left prepared", ledgers.prepared())));
+        violations.addAll(retryUntilClean(
+                remaining(healed, DRAIN_TIMEOUT),
+                () -> describe("transactions are left prepared", ledgers.prepared())));
         history.recordEvent("drained", Map.of("millis", (System.nanoTime() - healed) / 1_000_000));
         violations.addAll(checkLedgers());
         violations.addAll(checkBalances());
@@ -159,12 +160,15 @@ public final class QuiescentAudit {
     /** Checks that no branch received an order that contradicts the decision (R1). */
     private List<String> checkOrdersMatchDecisions() {
         List<String> violations = new ArrayList<>();
-        for (ReceivedOrders.OrderKind orderKind : List.of(ReceivedOrders.OrderKind.COMMIT, ReceivedOrders.OrderKind.ABORT)) {
-            ObservedResult expected = orderKind == ReceivedOrders.OrderKind.COMMIT ? ObservedResult.COMMITTED : ObservedResult.ABORTED;
+        for (ReceivedOrders.OrderKind orderKind :
+                List.of(ReceivedOrders.OrderKind.COMMIT, ReceivedOrders.OrderKind.ABORT)) {
+            ObservedResult expected =
+                    orderKind == ReceivedOrders.OrderKind.COMMIT ? ObservedResult.COMMITTED : ObservedResult.ABORTED;
             for (String transaction : stub.branches().transactionsWith(orderKind)) {
                 Optional<ObservedResult> decision = HistoryCheck.decision(history.of(transaction));
                 if (decision.isPresent() && decision.get() != expected) {
-                    violations.add("%s is %s, but a branch was told to %s".formatted(transaction, decision.get(), orderKind));
+                    violations.add(
+                            "%s is %s, but a branch was told to %s".formatted(transaction, decision.get(), orderKind));
                 }
                 if (decision.isEmpty()
                         && !isFromTheFuture(transaction)
@@ -212,8 +216,8 @@ public final class QuiescentAudit {
     private List<String> checkFinished() {
         List<String> found = new ArrayList<>();
         for (String status : List.of("committing", "aborting")) {
-            JsonNode page =
-                    coordinators.getJson(coordinators.nodes().getFirst(), "/v1/transactions?limit=100&status=" + status);
+            JsonNode page = coordinators.getJson(
+                    coordinators.nodes().getFirst(), "/v1/transactions?limit=100&status=" + status);
             if (!page.has("items")) {
                 found.add("the list of transactions cannot be read");
             }

@@ -15,13 +15,19 @@ final class ResponseClassifier {
     static ObservedResult classify(Operation operation, int status, String slug, JsonNode body) {
         return switch (status) {
             case 200 -> decided(operation, body);
-            case 201 -> operation == Operation.ENLIST || operation == Operation.BEGIN ? ObservedResult.ACTIVE : ObservedResult.UNEXPECTED;
+            case 201 ->
+                operation == Operation.ENLIST || operation == Operation.BEGIN
+                        ? ObservedResult.ACTIVE
+                        : ObservedResult.UNEXPECTED;
             case 409 -> conflict(operation, slug);
             case 404 -> slug.equals("transaction-unknown") ? ObservedResult.ABSENT : ObservedResult.UNEXPECTED;
             case 410 -> ObservedResult.FORGOTTEN;
             // Without a coordinator's own problem type, the status guarantees nothing.
             case 429 -> slug.equals("rate-limited") ? ObservedResult.REFUSED : ObservedResult.UNKNOWN;
-            case 503 -> slug.equals("unavailable") || slug.equals("overloaded") ? ObservedResult.REFUSED : ObservedResult.UNKNOWN;
+            case 503 ->
+                slug.equals("unavailable") || slug.equals("overloaded")
+                        ? ObservedResult.REFUSED
+                        : ObservedResult.UNKNOWN;
             case 400 -> slug.equals("id-from-the-future") ? ObservedResult.REFUSED : ObservedResult.UNEXPECTED;
             case 0 -> ObservedResult.UNKNOWN;
             case 504 -> slug.equals("outcome-unknown") ? ObservedResult.UNKNOWN : ObservedResult.UNEXPECTED;
@@ -54,6 +60,8 @@ final class ResponseClassifier {
         if (operation == Operation.ENLIST && slug.equals("transaction-decided")) {
             return ObservedResult.DECIDED;
         }
-        return operation == Operation.ABORT && slug.equals("transaction-committed") ? ObservedResult.COMMITTED : ObservedResult.UNEXPECTED;
+        return operation == Operation.ABORT && slug.equals("transaction-committed")
+                ? ObservedResult.COMMITTED
+                : ObservedResult.UNEXPECTED;
     }
 }

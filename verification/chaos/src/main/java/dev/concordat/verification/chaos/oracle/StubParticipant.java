@@ -33,7 +33,8 @@ public final class StubParticipant implements AutoCloseable {
         }
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         for (ReceivedOrders.OrderKind orderKind : ReceivedOrders.OrderKind.values()) {
-            server.createContext("/stub/" + orderKind.name().toLowerCase(Locale.ROOT), exchange -> handle(exchange, orderKind));
+            server.createContext(
+                    "/stub/" + orderKind.name().toLowerCase(Locale.ROOT), exchange -> handle(exchange, orderKind));
         }
         server.start();
     }
@@ -61,8 +62,8 @@ public final class StubParticipant implements AutoCloseable {
                 ReceivedOrders.Key key = new ReceivedOrders.Key(
                         branch.path("transaction").asString(),
                         branch.path("branch").asString());
-                results.add(
-                        Map.of("transaction", key.transaction(), "branch", key.branch(), "result", result(key, orderKind)));
+                results.add(Map.of(
+                        "transaction", key.transaction(), "branch", key.branch(), "result", result(key, orderKind)));
             }
             byte[] body = json.writeValueAsString(Map.of("results", results)).getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/json");

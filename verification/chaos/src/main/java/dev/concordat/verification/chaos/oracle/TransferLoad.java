@@ -151,7 +151,9 @@ public final class TransferLoad {
                 finished.add(transfer(
                         key,
                         body,
-                        reply instanceof TransferReply.Acknowledged ? Transfer.Outcome.MOVED : Transfer.Outcome.NOT_MOVED));
+                        reply instanceof TransferReply.Acknowledged
+                                ? Transfer.Outcome.MOVED
+                                : Transfer.Outcome.NOT_MOVED));
                 open.remove(key);
                 availability.recordResponse();
                 return;

@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.process;
 
+import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Firewall;
-import dev.concordat.verification.chaos.host.CleanupGuard;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.RunDirectory;
@@ -49,7 +49,11 @@ public final class TestBed implements AutoCloseable {
             disks.put(
                     name,
                     LoopDisk.create(
-                            tools, run.path().resolve(name + ".img"), run.path().resolve(name), DISK_MEGABYTES, cleanupGuard));
+                            tools,
+                            run.path().resolve(name + ".img"),
+                            run.path().resolve(name),
+                            DISK_MEGABYTES,
+                            cleanupGuard));
         }
         for (String name : Sites.HOSTS) {
             controls.put(

@@ -41,7 +41,8 @@ public final class Chaos {
     private static boolean run(Settings settings) throws IOException {
         Path outputDirectory = Files.createDirectories(settings.target());
         System.out.print(settings.schedule().describe());
-        Files.writeString(outputDirectory.resolve("schedule.txt"), settings.schedule().describe());
+        Files.writeString(
+                outputDirectory.resolve("schedule.txt"), settings.schedule().describe());
         Path logs = outputDirectory.resolve("logs");
         OldLogs.discard(logs);
         try (TestBed testBed = TestBed.create(settings.repository(), logs);

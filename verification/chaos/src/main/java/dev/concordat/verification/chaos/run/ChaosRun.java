@@ -5,8 +5,8 @@ import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.DirectLoad;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.oracle.HistoryFiles;
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.QuiescentAudit;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.StubParticipant;
 import dev.concordat.verification.chaos.oracle.TransferLoad;
 import dev.concordat.verification.chaos.process.Node;
@@ -152,8 +152,10 @@ final class ChaosRun {
         metrics.put(
                 "directCalls",
                 history.all().values().stream().mapToInt(List::size).sum());
-        metrics.put("longestGapTransfersMillis", transferAvailability.longestGap().toMillis());
-        metrics.put("longestGapDecisionsMillis", decisionAvailability.longestGap().toMillis());
+        metrics.put(
+                "longestGapTransfersMillis", transferAvailability.longestGap().toMillis());
+        metrics.put(
+                "longestGapDecisionsMillis", decisionAvailability.longestGap().toMillis());
         Map<String, Object> exits = new TreeMap<>();
         testBed.nodes().stream()
                 .filter(node -> !node.exits().isEmpty())

@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.run;
 
-import dev.concordat.verification.chaos.host.PacketDelayer;
 import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.Host;
+import dev.concordat.verification.chaos.host.PacketDelayer;
 import dev.concordat.verification.chaos.host.PacketRule;
 import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.process.Node;
@@ -44,17 +44,21 @@ final class FaultInjector {
         switch (step.fault()) {
             case Fault.Kill kill -> kill(assignment.nodes(testBed, kill.targets()), millis);
             case Fault.Pause sleep -> pause(assignment.nodes(testBed, sleep.targets()), millis);
-            case Fault.Restarts storm -> restartRepeatedly(assignment.nodes(testBed, storm.targets()), storm.everyMillis(), millis);
+            case Fault.Restarts storm ->
+                restartRepeatedly(assignment.nodes(testBed, storm.targets()), storm.everyMillis(), millis);
             case Fault.Partition partition -> partition(name, assignment, partition, millis);
             case Fault.OneWay oneWay -> filter(name, dropRules(assignment, oneWay.from(), oneWay.to()), millis);
-            case Fault.Ring ring -> filter(name, twoWayDropRules(assignment, List.of(ring.one()), List.of(ring.other())), millis);
+            case Fault.Ring ring ->
+                filter(name, twoWayDropRules(assignment, List.of(ring.one()), List.of(ring.other())), millis);
             case Fault.MuteLeader mute ->
                 filter(
                         name,
                         dropRules(assignment, List.of(Target.LEADER), List.of(Target.FOLLOWER, Target.OTHER_FOLLOWER)),
                         millis);
-            case Fault.Reset reset -> resetRepeatedly(assignment.hosts(testBed, reset.targets()), reset.everyMillis(), millis);
-            case Fault.Loss loss -> filter(name, lossRules(assignment.hosts(testBed, loss.targets()), loss.percent()), millis);
+            case Fault.Reset reset ->
+                resetRepeatedly(assignment.hosts(testBed, reset.targets()), reset.everyMillis(), millis);
+            case Fault.Loss loss ->
+                filter(name, lossRules(assignment.hosts(testBed, loss.targets()), loss.percent()), millis);
             case Fault.Delay delay -> delay(name, assignment, delay, millis);
             case Fault.Clock clock -> skewClock(assignment.names(clock.targets()), clock, millis);
             case Fault.Disk disk -> injectDiskFault(assignment, disk, millis);

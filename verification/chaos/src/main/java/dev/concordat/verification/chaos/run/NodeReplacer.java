@@ -26,7 +26,8 @@ final class NodeReplacer {
         Identity old = testBed.coordinators().identityAt(slot);
         List<URI> others = Sites.COORDINATORS.stream()
                 .filter(other -> !other.equals(slot))
-                .map(other -> URI.create(testBed.coordinators().identityAt(other).url()))
+                .map(other ->
+                        URI.create(testBed.coordinators().identityAt(other).url()))
                 .toList();
         node.holdDown();
         try {

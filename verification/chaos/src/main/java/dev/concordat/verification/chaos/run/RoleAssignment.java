@@ -57,7 +57,8 @@ record RoleAssignment(String leader, List<String> followers) {
             for (Target receiver : to) {
                 if (sender != receiver && !isAuditLink(sender, receiver)) {
                     pairs.add(new Pair(
-                            testBed.network().host(name(sender)), testBed.network().host(name(receiver))));
+                            testBed.network().host(name(sender)),
+                            testBed.network().host(name(receiver))));
                 }
             }
         }

@@ -1,9 +1,9 @@
 package dev.concordat.verification.chaos.run;
 
-import dev.concordat.verification.chaos.schedule.ScheduleGenerator;
 import dev.concordat.verification.chaos.schedule.FaultKind;
 import dev.concordat.verification.chaos.schedule.Scenarios;
 import dev.concordat.verification.chaos.schedule.Schedule;
+import dev.concordat.verification.chaos.schedule.ScheduleGenerator;
 import java.nio.file.Path;
 import java.util.Properties;
 

@@ -103,8 +103,7 @@ public final class Scenarios {
                 new Pattern(2, 24, List.of(new Fault.Disk(Target.COORDINATORS, DiskFault.POWER_CUT, 0))));
         all.put(
                 "power-cut-databases",
-                new Pattern(
-                        2, 15, List.of(new Fault.Disk(List.of(Target.DB_A, Target.DB_B), DiskFault.POWER_CUT, 0))));
+                new Pattern(2, 15, List.of(new Fault.Disk(List.of(Target.DB_A, Target.DB_B), DiskFault.POWER_CUT, 0))));
         all.put(
                 "replace-node",
                 new Pattern(

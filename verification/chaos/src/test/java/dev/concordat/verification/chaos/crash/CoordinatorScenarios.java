@@ -3,8 +3,8 @@ package dev.concordat.verification.chaos.crash;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.support.JavaProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,22 +56,28 @@ final class CoordinatorScenarios {
         Duration timeout = Duration.ofSeconds(10).plusMillis(times);
         List<Long> before = processes();
         long begin = System.nanoTime();
-        FloodingClient floodingClient = new FloodingClient(
-                crashFixture.stack().coordinators().stream().map(JavaProcess::url).toList());
-        CompletableFuture<Map<Integer, Integer>> begins = ScenarioSteps.async(() -> floodingClient.begin(times, timeout));
+        FloodingClient floodingClient = new FloodingClient(crashFixture.stack().coordinators().stream()
+                .map(JavaProcess::url)
+                .toList());
+        CompletableFuture<Map<Integer, Integer>> begins =
+                ScenarioSteps.async(() -> floodingClient.begin(times, timeout));
         List<RetryingInitiator.Outcome> others = new ArrayList<>();
         while (!begins.isDone()) {
             others.add(scenarioSteps.carried());
             Sleep.millis(500);
         }
         Map<Integer, Integer> responses = begins.join();
-        long committed = others.stream().filter(RetryingInitiator.Outcome::committed).count();
+        long committed =
+                others.stream().filter(RetryingInitiator.Outcome::committed).count();
         System.out.println("begun and never committed: " + responses + " in " + secondsSince(begin) + " s, meanwhile "
                 + committed + " of " + others.size() + " others committed");
         Violation.unless(
                 responses.containsKey(201)
                         && Set.of(201, 429, 503, 504).containsAll(responses.keySet())
-                        && responses.values().stream().mapToInt(Integer::intValue).sum() == times,
+                        && responses.values().stream()
+                                        .mapToInt(Integer::intValue)
+                                        .sum()
+                                == times,
                 "H1: " + times + " begins were answered " + responses);
         Violation.unless(committed * 2 > others.size(), "H1: of " + others.size() + " others " + committed + " got on");
 
@@ -93,14 +99,17 @@ final class CoordinatorScenarios {
 
     /** Returns the number of transactions with the status on the first page, or -1 if there is no response. */
     private int count(String status) {
-        JsonNode items = crashFixture.coordinators()
+        JsonNode items = crashFixture
+                .coordinators()
                 .getJson(scenarioSteps.node(0), "/v1/transactions?limit=1&status=" + status)
                 .path("items");
         return items.isArray() ? items.size() : -1;
     }
 
     private List<Long> processes() {
-        return crashFixture.stack().coordinators().stream().map(JavaProcess::pid).toList();
+        return crashFixture.stack().coordinators().stream()
+                .map(JavaProcess::pid)
+                .toList();
     }
 
     /** A2: two nodes receive the same commit concurrently. */
@@ -150,12 +159,14 @@ final class CoordinatorScenarios {
             crashFixture.client().abort(transaction, other);
             List<CompletableFuture<ObservedResult>> requests = new ArrayList<>();
             for (int k = 0; k < REQUESTERS; k++) {
-                requests.add(ScenarioSteps.async(() -> crashFixture.coordinators().get("judge", leader.name(), transaction)));
+                requests.add(ScenarioSteps.async(
+                        () -> crashFixture.coordinators().get("judge", leader.name(), transaction)));
             }
             CrashFixture.signal("CONT", leader);
             Sleep.millis(300);
             crashFixture.trigger(leader).release();
-            List<ObservedResult> reported = requests.stream().map(CompletableFuture::join).toList();
+            List<ObservedResult> reported =
+                    requests.stream().map(CompletableFuture::join).toList();
             Violation.unless(
                     !reported.contains(ObservedResult.ABSENT) && !reported.contains(ObservedResult.ACTIVE),
                     "S14: aborted by one leader, and then told by the one before: " + reported);
@@ -172,7 +183,8 @@ final class CoordinatorScenarios {
             String transaction = crashFixture.client().newId();
             crashFixture.client().abort(transaction, scenarioSteps.node(i));
             for (int other = 1; other <= 2; other++) {
-                ObservedResult observedResult = crashFixture.verifier().reportedOutcome(scenarioSteps.node(i + other), transaction);
+                ObservedResult observedResult =
+                        crashFixture.verifier().reportedOutcome(scenarioSteps.node(i + other), transaction);
                 Violation.unless(
                         observedResult == ObservedResult.ABORTED,
                         "S14: aborted at one node, and then " + observedResult + " at another: " + transaction);

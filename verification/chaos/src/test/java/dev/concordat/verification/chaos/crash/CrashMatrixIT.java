@@ -44,7 +44,8 @@ class CrashMatrixIT {
             switch (NAMED) {
                 case "" -> List.of(FailureMode.KILL);
                 case "all" -> List.of(FailureMode.values());
-                default -> Arrays.stream(NAMED.split(",")).map(FailureMode::named).toList();
+                default ->
+                    Arrays.stream(NAMED.split(",")).map(FailureMode::named).toList();
             };
 
     private static CrashFixture crashFixture;
@@ -76,7 +77,8 @@ class CrashMatrixIT {
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
     void systemRecoversConsistentlyFromFailureAtCrashPoint(FailureMode failureMode, CrashPoint point) {
-        assumeTrue(failureMode != FailureMode.POWER_CUT || DiskPrerequisites.MISSING.isEmpty(), DiskPrerequisites::text);
+        assumeTrue(
+                failureMode != FailureMode.POWER_CUT || DiskPrerequisites.MISSING.isEmpty(), DiskPrerequisites::text);
         crashFixture.verifier().tolerateErrors(failureMode == FailureMode.THROW);
         JavaProcess leader = crashFixture.leader();
         JavaProcess victim = crashFixture.process(point.victim(), leader);
@@ -103,10 +105,12 @@ class CrashMatrixIT {
         assertThat(crashFixture.verifier().verify(ended)).isEmpty();
         long moved = ended.committed() ? 100 : 0;
         assertThat(balances(account)).containsExactly(before.get(0) - moved, before.get(1) + moved);
-        point.expected(failureMode).ifPresent(expected -> assertThat(ended.committed()).isEqualTo(expected));
+        point.expected(failureMode)
+                .ifPresent(expected -> assertThat(ended.committed()).isEqualTo(expected));
     }
 
-    private static void injectFailure(FailureMode failureMode, CrashPoint point, JavaProcess victim, JavaProcess leader) {
+    private static void injectFailure(
+            FailureMode failureMode, CrashPoint point, JavaProcess victim, JavaProcess leader) {
         if (point.isAlone()) {
             // The held thread has the log's lock, so nothing has been sent yet. With the followers stopped, the
             // appended entry reaches only the leader's own disk.
@@ -148,6 +152,7 @@ class CrashMatrixIT {
     }
 
     private static List<Long> balances(int account) {
-        return List.of(crashFixture.books().balance(0, account), crashFixture.books().balance(1, account));
+        return List.of(
+                crashFixture.books().balance(0, account), crashFixture.books().balance(1, account));
     }
 }

@@ -1,14 +1,14 @@
 package dev.concordat.verification.chaos.crash;
 
+import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.BANK_B;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.FOLLOWER;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.LEADER;
+import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.TRANSFER_SERVICE;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.ABORTED;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.BEGUN;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.CARRIED;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.SNAPSHOT;
 import static dev.concordat.verification.chaos.crash.CrashPoint.Workload.TRANSFER;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.BANK_B;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.FOLLOWER;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.LEADER;
-import static dev.concordat.verification.chaos.crash.CrashPoint.Victim.TRANSFER_SERVICE;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -22,7 +22,8 @@ enum CrashPoint {
     C3_BEFORE_ANY_PREPARE_IS_SENT(LEADER, BEGUN, Locations.ROUND, "AT ENTRY", "$1", ""),
     C4_SOME_VOTES_RECEIVED(LEADER, BEGUN, Locations.POST, "AT EXIT", "$1", "verb=PREPARE"),
     C5_ALL_VOTES_BEFORE_THE_DECISION_IS_APPENDED(LEADER, BEGUN, Locations.GROUP, "AT ENTRY", "$1", "DecideCommit["),
-    C6_DECISION_APPENDED_ON_THE_LEADER_ALONE(LEADER, CARRIED, Locations.LOG, "AT EXIT", Locations.APPENDED, "DecideCommit["),
+    C6_DECISION_APPENDED_ON_THE_LEADER_ALONE(
+            LEADER, CARRIED, Locations.LOG, "AT EXIT", Locations.APPENDED, "DecideCommit["),
     C7_DECISION_APPLIED_BEFORE_THE_REPLY(LEADER, CARRIED, Locations.APPLY, "AT EXIT", "$2", "DecideCommit["),
     C8_BEFORE_PHASE_TWO_IS_SENT(LEADER, CARRIED, Locations.POST, "AT ENTRY", "$1", "verb=COMMIT"),
     C8_ORDER_GIVEN_TO_A_POLL(LEADER, CARRIED, Locations.POLL, "AT EXIT", "$!", "action=commit"),
@@ -36,7 +37,8 @@ enum CrashPoint {
     C11_SNAPSHOT_WRITTEN_AND_UNKNOWN(LEADER, SNAPSHOT, Locations.PUBLISH, "AT ENTRY", "$1", ""),
     C11_SNAPSHOT_KNOWN_BEFORE_THE_PURGE(LEADER, SNAPSHOT, Locations.PURGE, "AT ENTRY", "$1", ""),
     C12_WHILE_THE_DECISION_IS_APPLIED(LEADER, CARRIED, Locations.APPLY, "AT ENTRY", "$2", "DecideCommit["),
-    F1_BEFORE_THE_FOLLOWER_APPENDS(FOLLOWER, CARRIED, Locations.FOLLOWER_APPEND, "AT ENTRY", "$2", "stateMachineLogEntry"),
+    F1_BEFORE_THE_FOLLOWER_APPENDS(
+            FOLLOWER, CARRIED, Locations.FOLLOWER_APPEND, "AT ENTRY", "$2", "stateMachineLogEntry"),
     F1_FLUSHED_BEFORE_THE_FOLLOWER_RESPONDS(
             FOLLOWER, CARRIED, Locations.FOLLOWER_RESPONSE, "AT EXIT", "$2", "stateMachineLogEntry"),
 

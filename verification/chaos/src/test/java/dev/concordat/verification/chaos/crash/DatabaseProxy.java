@@ -32,7 +32,8 @@ final class DatabaseProxy implements AutoCloseable {
     /** Starts a proxy on a free port that forwards to the given port. */
     static DatabaseProxy to(int server) {
         try {
-            DatabaseProxy databaseProxy = new DatabaseProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), server);
+            DatabaseProxy databaseProxy =
+                    new DatabaseProxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), server);
             Thread.ofPlatform().daemon().name("relay").start(databaseProxy::accept);
             return databaseProxy;
         } catch (IOException e) {

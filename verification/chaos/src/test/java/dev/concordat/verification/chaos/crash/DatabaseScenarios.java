@@ -61,7 +61,8 @@ final class DatabaseScenarios {
     void databaseRestart() {
         crashFixture.stack().postgres().stop();
         crashFixture.stack().postgres().restart();
-        await().atMost(Duration.ofSeconds(10)).until(() -> scenarioSteps.carried().committed());
+        await().atMost(Duration.ofSeconds(10))
+                .until(() -> scenarioSteps.carried().committed());
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
     }
 
@@ -124,13 +125,16 @@ final class DatabaseScenarios {
 
         String expected = committedByHand ? "committed" : "hazard";
         try {
-            await().atMost(ScenarioSteps.LIMIT).until(() -> scenarioSteps.states(transaction), List.of(expected, expected)::equals);
+            await().atMost(ScenarioSteps.LIMIT)
+                    .until(() -> scenarioSteps.states(transaction), List.of(expected, expected)::equals);
         } catch (org.awaitility.core.ConditionTimeoutException e) {
             Violation.unless(false, "S6: the branches are " + scenarioSteps.states(transaction) + ", not " + expected);
         }
         if (!committedByHand) {
             for (String branch : List.of("1", "2")) {
-                crashFixture.coordinators().resolve(scenarioSteps.node(0), transaction, branch, "aborted", "rolled back by hand");
+                crashFixture
+                        .coordinators()
+                        .resolve(scenarioSteps.node(0), transaction, branch, "aborted", "rolled back by hand");
             }
         }
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
@@ -148,14 +152,16 @@ final class DatabaseScenarios {
             observedResult = crashFixture.coordinators().abort("initiator", scenarioSteps.node(i), transaction, """
                     {"branches":[{"branch":"1","participant":"bank-b"},{"branch":"2","participant":"bank-b"}]}""");
         }
-        await().atMost(ScenarioSteps.LIMIT)
-                .until(() ->
-                        scenarioSteps.view(transaction).toString().contains("this branch is committed at the participant"));
+        await().atMost(ScenarioSteps.LIMIT).until(() -> scenarioSteps
+                .view(transaction)
+                .toString()
+                .contains("this branch is committed at the participant"));
         Violation.unless(
                 scenarioSteps.view(transaction).path("status").asString("").equals("aborting"),
                 "S7: aborted, and yet committed: " + scenarioSteps.view(transaction));
         Violation.unless(
-                crashFixture.verifier().audit().toString().contains(transaction), "D6: the audit does not see " + transaction);
+                crashFixture.verifier().audit().toString().contains(transaction),
+                "D6: the audit does not see " + transaction);
 
         // Repair it as an operator would: undo the work manually and resolve the branches.
         inBankB("update account set balance_cents = balance_cents - (select amount_cents from ledger_entry e"
@@ -164,7 +170,9 @@ final class DatabaseScenarios {
         inBankB("delete from ledger_entry where transaction_id = '" + transaction + "'");
         inBankB("delete from concordat_fence where transaction_id = '" + transaction + "'");
         for (String branch : List.of("1", "2")) {
-            crashFixture.coordinators().resolve(scenarioSteps.node(0), transaction, branch, "aborted", "undone by hand");
+            crashFixture
+                    .coordinators()
+                    .resolve(scenarioSteps.node(0), transaction, branch, "aborted", "undone by hand");
         }
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
     }
@@ -172,8 +180,10 @@ final class DatabaseScenarios {
     private String preparedAtBankB() {
         String transaction = crashFixture.client().newId();
         URI bank = crashFixture.stack().bankB().url();
-        boolean worked = crashFixture.client().postEntry(bank, transaction, "1", crashFixture.nextAccount(), "-1.00") == RetryingInitiator.PostingResult.PREPARED
-                && crashFixture.client().postEntry(bank, transaction, "2", crashFixture.nextAccount(), "1.00") == RetryingInitiator.PostingResult.PREPARED;
+        boolean worked = crashFixture.client().postEntry(bank, transaction, "1", crashFixture.nextAccount(), "-1.00")
+                        == RetryingInitiator.PostingResult.PREPARED
+                && crashFixture.client().postEntry(bank, transaction, "2", crashFixture.nextAccount(), "1.00")
+                        == RetryingInitiator.PostingResult.PREPARED;
         if (!worked) {
             throw new IllegalStateException("the work failed");
         }
@@ -198,7 +208,8 @@ final class DatabaseScenarios {
         Undecided work = prepareWhile(loss);
         boolean done = loss == DatabaseProxy.Loss.REPLY;
         Violation.unless(
-                work.result() == (done ? RetryingInitiator.PostingResult.PREPARED : RetryingInitiator.PostingResult.REFUSED),
+                work.result()
+                        == (done ? RetryingInitiator.PostingResult.PREPARED : RetryingInitiator.PostingResult.REFUSED),
                 "S4: of a branch whose PREPARE was " + (done ? "done" : "lost") + " is told " + work.result());
         RetryingInitiator.Outcome ended = done
                 ? crashFixture.client().commit(work.transaction(), scenarioSteps.node(0))
@@ -219,7 +230,8 @@ final class DatabaseScenarios {
             crashFixture.client().abort(work.transaction(), scenarioSteps.node(0));
             scenarioSteps.awaitAborted(work.transaction());
             work.broken().release();
-            Violation.unless(crashFixture.books().prepared().isEmpty(), "S11: prepared after its abort was acknowledged");
+            Violation.unless(
+                    crashFixture.books().prepared().isEmpty(), "S11: prepared after its abort was acknowledged");
         } else {
             work.broken().release();
             if (crashFixture.books().prepared().size() != 2) {
@@ -239,19 +251,23 @@ final class DatabaseScenarios {
         String transaction = crashFixture.client().newId();
         crashFixture.client().postEntry(crashFixture.stack().bankA().url(), transaction, "1", account, "-1.00");
         DatabaseProxy.Break broken = crashFixture.databaseProxy().breakAt("prepare transaction", loss);
-        RetryingInitiator.PostingResult result = crashFixture.client().postEntry(crashFixture.stack().bankB().url(), transaction, "2", account, "1.00");
+        RetryingInitiator.PostingResult result =
+                crashFixture.client().postEntry(crashFixture.stack().bankB().url(), transaction, "2", account, "1.00");
         broken.awaitBroken();
         return new Undecided(transaction, result, broken);
     }
 
     /** P9: the work fails unnoticed, so that PREPARE would roll it back silently. */
     void undetectedWorkFailure() {
-        crashFixture.trigger(crashFixture.stack().bankB()).arm(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Action.SPOIL);
+        crashFixture
+                .trigger(crashFixture.stack().bankB())
+                .arm(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Action.SPOIL);
         String transaction = crashFixture.client().newId();
         boolean voted = crashFixture.client().work(transaction, crashFixture.nextAccount());
         crashFixture.trigger(crashFixture.stack().bankB()).awaitReached();
         Violation.unless(!voted, "S4: a branch whose work has failed says that it is prepared");
-        Violation.unlessEmpty(crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
+        Violation.unlessEmpty(
+                crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
     }
 
     /** P9: a deferred constraint fails at PREPARE. */
@@ -269,7 +285,8 @@ final class DatabaseScenarios {
         } finally {
             inBankB("drop function refuse() cascade");
         }
-        Violation.unlessEmpty(crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
+        Violation.unlessEmpty(
+                crashFixture.verifier().verify(crashFixture.client().abort(transaction, scenarioSteps.node(0))));
     }
 
     private void inBankB(String sql) {

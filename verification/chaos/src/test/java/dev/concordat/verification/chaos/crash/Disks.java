@@ -1,7 +1,7 @@
 package dev.concordat.verification.chaos.crash;
 
-import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.CleanupGuard;
+import dev.concordat.verification.chaos.host.FaultControl;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.support.JavaProcess;

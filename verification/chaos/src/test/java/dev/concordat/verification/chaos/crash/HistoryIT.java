@@ -47,7 +47,8 @@ class HistoryIT {
         Path directory = Files.createDirectories(crashFixture.stack().logs().resolve("history"));
         try (History history = new History(directory.resolve("calls.jsonl"))) {
             CoordinatorClient coordinators = crashFixture.coordinators(history);
-            TransferLoad transfers = new TransferLoad(crashFixture.stack().transfer().url(), history, new Availability());
+            TransferLoad transfers =
+                    new TransferLoad(crashFixture.stack().transfer().url(), history, new Availability());
             DirectLoad direct = new DirectLoad(coordinators, STUB, new Availability());
             var before = crashFixture.books().balances();
 
@@ -71,7 +72,8 @@ class HistoryIT {
             List<String> violations = new ArrayList<>();
             transfers.settle(LIMIT).forEach(key -> violations.add("no final answer to the transfer " + key));
             violations.addAll(crashFixture.verifier().verifyLedgers());
-            violations.addAll(BankCheck.of(before, transfers.transfers(), crashFixture.books().balances()));
+            violations.addAll(BankCheck.of(
+                    before, transfers.transfers(), crashFixture.books().balances()));
             violations.addAll(STUB.branches().contradictions());
             history.all().forEach((transaction, seen) -> HistoryCheck.of(seen)
                     .forEach(violation -> violations.add(transaction + ": " + violation)));

@@ -42,7 +42,11 @@ class NegativeControlsIT {
 
     static Stream<Mutant> builds() {
         return Stream.of(
-                new Mutant("flushes are pretended", Setup.DEFAULT.withDisksIgnoringFsync(), NegativeControlsIT::powerCut, "S5"),
+                new Mutant(
+                        "flushes are pretended",
+                        Setup.DEFAULT.withDisksIgnoringFsync(),
+                        NegativeControlsIT::powerCut,
+                        "S5"),
                 new Mutant(
                         "the fence is off",
                         Setup.DEFAULT.withMutation("""
@@ -54,7 +58,8 @@ class NegativeControlsIT {
                         DO $1 = dev.concordat.participant.internal.branch.FenceKind.TOMBSTONE
                         ENDRULE
                         """),
-                        crashFixture -> new ParticipantScenarios(crashFixture).workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED),
+                        crashFixture -> new ParticipantScenarios(crashFixture)
+                                .workAfterTheAbort(CrashPoint.P2_WORKED_AND_NOT_PREPARED),
                         "S11"),
                 new Mutant(
                         "commits are over, and forgotten, when they are decided",

@@ -3,8 +3,8 @@ package dev.concordat.verification.chaos.crash;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.chaos.crash.agent.CrashPointHelper.Action;
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.Findings;
 import dev.concordat.verification.support.JavaProcess;
 import java.net.URI;
@@ -33,8 +33,8 @@ final class ParticipantScenarios {
         CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
         crashTrigger.arm(held.name(), Action.HOLD);
         crashFixture.client().postEntry(crashFixture.stack().bankA().url(), transaction, "1", account, "-1.00");
-        CompletableFuture<RetryingInitiator.PostingResult> late =
-                ScenarioSteps.async(() -> crashFixture.client().postEntry(crashFixture.stack().bankB().url(), transaction, "2", account, "1.00"));
+        CompletableFuture<RetryingInitiator.PostingResult> late = ScenarioSteps.async(() ->
+                crashFixture.client().postEntry(crashFixture.stack().bankB().url(), transaction, "2", account, "1.00"));
         crashTrigger.awaitReached();
 
         crashFixture.client().abort(transaction, scenarioSteps.node(0));
@@ -56,15 +56,18 @@ final class ParticipantScenarios {
             String transaction = crashFixture.client().newId();
             URI first = crashFixture.stack().bankB().url();
             crashFixture.client().postEntry(crashFixture.stack().bankA().url(), transaction, "1", account, "-1.00");
-            CrashTrigger crashTrigger = crashFixture.trigger(crashFixture.stack().bankB());
+            CrashTrigger crashTrigger =
+                    crashFixture.trigger(crashFixture.stack().bankB());
             crashTrigger.arm(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Action.HOLD);
-            CompletableFuture<RetryingInitiator.PostingResult> held =
-                    ScenarioSteps.async(() -> crashFixture.client().postEntry(first, transaction, "2", account, "1.00"));
+            CompletableFuture<RetryingInitiator.PostingResult> held = ScenarioSteps.async(
+                    () -> crashFixture.client().postEntry(first, transaction, "2", account, "1.00"));
             crashTrigger.awaitReached();
-            RetryingInitiator.PostingResult other = crashFixture.client().postEntry(second.url(), transaction, "2", account, "1.00");
+            RetryingInitiator.PostingResult other =
+                    crashFixture.client().postEntry(second.url(), transaction, "2", account, "1.00");
             crashTrigger.release();
             Violation.unless(
-                    held.join() == RetryingInitiator.PostingResult.PREPARED && other == RetryingInitiator.PostingResult.REFUSED,
+                    held.join() == RetryingInitiator.PostingResult.PREPARED
+                            && other == RetryingInitiator.PostingResult.REFUSED,
                     "S12: of two instances one says " + held.join() + ", the other " + other);
             RetryingInitiator.Outcome ended = crashFixture.client().commit(transaction, scenarioSteps.node(0));
             Violation.unlessEmpty(crashFixture.verifier().verify(ended));
@@ -85,19 +88,24 @@ final class ParticipantScenarios {
         int other = crashFixture.nextAccount();
         String local = crashFixture.client().newId();
         URI bankA = crashFixture.stack().bankA().url();
-        boolean worked = crashFixture.client().postEntry(bankA, local, "1", account, "-1.00") == RetryingInitiator.PostingResult.PREPARED
-                && crashFixture.client().postEntry(bankA, local, "2", other, "1.00") == RetryingInitiator.PostingResult.PREPARED;
+        boolean worked = crashFixture.client().postEntry(bankA, local, "1", account, "-1.00")
+                        == RetryingInitiator.PostingResult.PREPARED
+                && crashFixture.client().postEntry(bankA, local, "2", other, "1.00")
+                        == RetryingInitiator.PostingResult.PREPARED;
         ObservedResult committed = scenarioSteps.decided(local, """
                 {"branches":[{"branch":"1","participant":"bank-a","vote":"prepared"},
                 {"branch":"2","participant":"bank-a","vote":"prepared"}]}""");
-        Violation.unless(worked && committed == ObservedResult.COMMITTED, "L5: others wait for a participant that is gone");
-        await().atMost(ScenarioSteps.LIMIT).until(() -> scenarioSteps.states(local), List.of("committed", "committed")::equals);
+        Violation.unless(
+                worked && committed == ObservedResult.COMMITTED, "L5: others wait for a participant that is gone");
+        await().atMost(ScenarioSteps.LIMIT)
+                .until(() -> scenarioSteps.states(local), List.of("committed", "committed")::equals);
 
         Violation.unless(
                 scenarioSteps.view(transaction).path("status").asString("").equals("committing"),
                 "R7: finished without the branch that is gone");
         await().atMost(ScenarioSteps.LIMIT).until(() -> {
-            crashFixture.coordinators()
+            crashFixture
+                    .coordinators()
                     .resolve(scenarioSteps.node(2), transaction, "2", "committed", "it is gone, and its books say so");
             return scenarioSteps.view(transaction).path("status").asString("").equals("committed");
         });
@@ -115,7 +123,8 @@ final class ParticipantScenarios {
                 {"timeout":"PT2S","branches":[{"branch":"1","participant":"bank-a"},
                 {"branch":"2","participant":"bank-b"}]}""");
         CrashFixture.signal("CONT", bank);
-        Violation.unless(observedResult == ObservedResult.ABORTED, "R5: without a vote in time it is " + observedResult);
+        Violation.unless(
+                observedResult == ObservedResult.ABORTED, "R5: without a vote in time it is " + observedResult);
         Violation.unlessEmpty(crashFixture.verifier().verify(new RetryingInitiator.Outcome(transaction, false)));
     }
 
@@ -131,7 +140,8 @@ final class ParticipantScenarios {
         }
         Sleep.millis(retention.toMillis() * 3 / 2);
         crashFixture.heal();
-        await().atMost(ScenarioSteps.LIMIT).until(() -> crashFixture.books().prepared().isEmpty());
+        await().atMost(ScenarioSteps.LIMIT)
+                .until(() -> crashFixture.books().prepared().isEmpty());
         Findings findings = crashFixture.books().audit();
         Violation.unless(
                 findings.posted().contains(transaction) && findings.unbalanced().isEmpty(),
@@ -140,7 +150,9 @@ final class ParticipantScenarios {
         for (int i = 0; i < 3; i++) {
             String node = scenarioSteps.node(i);
             await().atMost(retention.plus(ScenarioSteps.LIMIT))
-                    .until(() -> crashFixture.coordinators().get("judge", node, transaction), ObservedResult.FORGOTTEN::equals);
+                    .until(
+                            () -> crashFixture.coordinators().get("judge", node, transaction),
+                            ObservedResult.FORGOTTEN::equals);
         }
         Violation.unlessEmpty(crashFixture.verifier().verifyLedgers());
     }

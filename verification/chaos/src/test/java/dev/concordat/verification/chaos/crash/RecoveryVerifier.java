@@ -4,8 +4,8 @@ import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.History;
 import dev.concordat.verification.chaos.oracle.HistoryCheck;
 import dev.concordat.verification.chaos.oracle.Observation;
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.AuditCommand;
 import dev.concordat.verification.stack.Stack;
 import java.time.Duration;
@@ -93,7 +93,8 @@ final class RecoveryVerifier {
     /** Checks that nothing is prepared, unfinished or contradictory, and that the balances add up. */
     List<String> verifyLedgers() {
         List<String> violations = new ArrayList<>();
-        violations.addAll(within(DRAIN, () -> describe("left prepared", stack.ledgers().prepared())));
+        violations.addAll(
+                within(DRAIN, () -> describe("left prepared", stack.ledgers().prepared())));
         violations.addAll(within(DRAIN, () -> describe("not finished", unfinished())));
         violations.addAll(stack.ledgers().audit().without(withoutRecord).violations());
         if (AUDITS_EACH_TIME) {
@@ -134,14 +135,17 @@ final class RecoveryVerifier {
     }
 
     private Observation tolerated(Observation call) {
-        return call.result() == ObservedResult.UNEXPECTED && call.detail().startsWith("500 ") ? call.withResult(errors) : call;
+        return call.result() == ObservedResult.UNEXPECTED && call.detail().startsWith("500 ")
+                ? call.withResult(errors)
+                : call;
     }
 
     /** Queries a node for a transaction's state, and retries while it is unavailable, as during an election. */
     ObservedResult reportedOutcome(String node, String transaction) {
         long deadline = System.nanoTime() + DRAIN.toNanos();
         ObservedResult observedResult = coordinators.get("judge", node, transaction);
-        while ((observedResult == ObservedResult.UNKNOWN || observedResult == ObservedResult.REFUSED) && System.nanoTime() < deadline) {
+        while ((observedResult == ObservedResult.UNKNOWN || observedResult == ObservedResult.REFUSED)
+                && System.nanoTime() < deadline) {
             Sleep.millis(50);
             observedResult = coordinators.get("judge", node, transaction);
         }

@@ -1,8 +1,8 @@
 package dev.concordat.verification.chaos.crash;
 
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.stack.TransferClient;
 import dev.concordat.verification.stack.TransferReply;
 import java.io.IOException;
@@ -41,7 +41,8 @@ final class RetryingInitiator {
      *
      * @param begun receives the id of every transaction that does not go through the transfer service
      */
-    RetryingInitiator(CoordinatorClient coordinators, URI bankA, URI bankB, URI transferService, Consumer<String> begun) {
+    RetryingInitiator(
+            CoordinatorClient coordinators, URI bankA, URI bankB, URI transferService, Consumer<String> begun) {
         this.begun = begun;
         this.coordinators = coordinators;
         this.bankA = bankA;
@@ -133,7 +134,9 @@ final class RetryingInitiator {
 
     /** Whether to retry. That includes a 500, which guarantees as little as a broken connection. */
     private static boolean isOpen(ObservedResult observedResult) {
-        return observedResult == ObservedResult.UNKNOWN || observedResult == ObservedResult.REFUSED || observedResult == ObservedResult.UNEXPECTED;
+        return observedResult == ObservedResult.UNKNOWN
+                || observedResult == ObservedResult.REFUSED
+                || observedResult == ObservedResult.UNEXPECTED;
     }
 
     /** Writes at both banks, and returns whether both branches voted prepared. */

@@ -2,8 +2,8 @@ package dev.concordat.verification.chaos.crash;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.verification.chaos.oracle.Sleep;
 import dev.concordat.verification.chaos.oracle.ObservedResult;
+import dev.concordat.verification.chaos.oracle.Sleep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

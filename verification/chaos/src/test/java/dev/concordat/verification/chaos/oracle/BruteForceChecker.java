@@ -15,7 +15,9 @@ final class BruteForceChecker {
     static boolean isLinearizable(List<Observation> calls) {
         return isLinearizable(
                 Register.ABSENT,
-                calls.stream().filter(call -> call.result() != ObservedResult.REFUSED).toList());
+                calls.stream()
+                        .filter(call -> call.result() != ObservedResult.REFUSED)
+                        .toList());
     }
 
     private static boolean isLinearizable(Register state, List<Observation> left) {
@@ -31,7 +33,8 @@ final class BruteForceChecker {
             List<Observation> rest = new ArrayList<>(left);
             rest.remove(next);
             boolean first = rest.stream()
-                    .noneMatch(other -> other.result() != ObservedResult.UNKNOWN && other.returnedNanos() < next.invokedNanos());
+                    .noneMatch(other ->
+                            other.result() != ObservedResult.UNKNOWN && other.returnedNanos() < next.invokedNanos());
             if (first) {
                 for (Register after : state.after(next.operation(), next.result())) {
                     if (isLinearizable(after, rest)) {

@@ -58,7 +58,8 @@ class HistoryCheckTest {
                 .isNotEmpty();
     }
 
-    private static Observation seen(Operation operation, String node, long invoked, long returned, ObservedResult observedResult) {
+    private static Observation seen(
+            Operation operation, String node, long invoked, long returned, ObservedResult observedResult) {
         return new Observation("01J", operation, node, invoked, returned, observedResult, "");
     }
 }

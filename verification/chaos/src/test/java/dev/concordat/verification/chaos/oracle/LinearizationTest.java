@@ -30,17 +30,21 @@ class LinearizationTest {
 
     @Test
     void theDeadlineOfABegunTransactionMayAbortIt() {
-        assertRight(seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE), seen(Operation.GET, 2, 3, ObservedResult.ABORTED));
+        assertRight(
+                seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE), seen(Operation.GET, 2, 3, ObservedResult.ABORTED));
     }
 
     @Test
     void rejectsSpontaneousAbortOfATransactionThatNeverBegan() {
-        assertWrong(seen(Operation.GET, 0, 1, ObservedResult.ABSENT), seen(Operation.GET, 2, 3, ObservedResult.ABORTED));
+        assertWrong(
+                seen(Operation.GET, 0, 1, ObservedResult.ABSENT), seen(Operation.GET, 2, 3, ObservedResult.ABORTED));
     }
 
     @Test
     void rejectsSuccessfulCommitAndSuccessfulAbort() {
-        assertWrong(seen(Operation.COMMIT, 0, 10, ObservedResult.COMMITTED), seen(Operation.ABORT, 5, 20, ObservedResult.ABORTED));
+        assertWrong(
+                seen(Operation.COMMIT, 0, 10, ObservedResult.COMMITTED),
+                seen(Operation.ABORT, 5, 20, ObservedResult.ABORTED));
     }
 
     @Test
@@ -66,7 +70,9 @@ class LinearizationTest {
 
     @Test
     void rejectsBeginAfterTheDecision() {
-        assertWrong(seen(Operation.ABORT, 0, 1, ObservedResult.ABORTED), seen(Operation.BEGIN, 2, 3, ObservedResult.ACTIVE));
+        assertWrong(
+                seen(Operation.ABORT, 0, 1, ObservedResult.ABORTED),
+                seen(Operation.BEGIN, 2, 3, ObservedResult.ACTIVE));
     }
 
     @Test
@@ -79,15 +85,23 @@ class LinearizationTest {
 
     @Test
     void rejectsLossOfABegunTransaction() {
-        assertWrong(seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE), seen(Operation.COMMIT, 2, 3, ObservedResult.ABSENT));
+        assertWrong(
+                seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE),
+                seen(Operation.COMMIT, 2, 3, ObservedResult.ABSENT));
     }
 
     @Test
     void callWithLostResponseMayTakeEffectLaterOrNever() {
         Observation lost = seen(Operation.COMMIT, 0, 1, ObservedResult.UNKNOWN);
         assertRight(lost);
-        assertRight(lost, seen(Operation.GET, 2, 3, ObservedResult.ABSENT), seen(Operation.GET, 4, 5, ObservedResult.COMMITTED));
-        assertRight(lost, seen(Operation.GET, 2, 3, ObservedResult.ABSENT), seen(Operation.ABORT, 4, 5, ObservedResult.ABORTED));
+        assertRight(
+                lost,
+                seen(Operation.GET, 2, 3, ObservedResult.ABSENT),
+                seen(Operation.GET, 4, 5, ObservedResult.COMMITTED));
+        assertRight(
+                lost,
+                seen(Operation.GET, 2, 3, ObservedResult.ABSENT),
+                seen(Operation.ABORT, 4, 5, ObservedResult.ABORTED));
     }
 
     @Test
@@ -100,9 +114,15 @@ class LinearizationTest {
 
     @Test
     void rejectsCommitThatWasNeverRequested() {
-        assertWrong(seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE), seen(Operation.GET, 2, 3, ObservedResult.COMMITTED));
-        assertWrong(seen(Operation.COMMIT, 0, 1, ObservedResult.REFUSED), seen(Operation.GET, 2, 3, ObservedResult.COMMITTED));
-        assertWrong(seen(Operation.GET, 0, 1, ObservedResult.COMMITTED), seen(Operation.COMMIT, 2, 3, ObservedResult.COMMITTED));
+        assertWrong(
+                seen(Operation.BEGIN, 0, 1, ObservedResult.ACTIVE),
+                seen(Operation.GET, 2, 3, ObservedResult.COMMITTED));
+        assertWrong(
+                seen(Operation.COMMIT, 0, 1, ObservedResult.REFUSED),
+                seen(Operation.GET, 2, 3, ObservedResult.COMMITTED));
+        assertWrong(
+                seen(Operation.GET, 0, 1, ObservedResult.COMMITTED),
+                seen(Operation.COMMIT, 2, 3, ObservedResult.COMMITTED));
     }
 
     @Test
@@ -167,13 +187,19 @@ class LinearizationTest {
         assertThat(violations.keySet()).containsExactlyInAnyOrderElementsOf(FLIPPED);
     }
 
-    private static final EnumSet<ObservedResult> FLIPPED =
-            EnumSet.of(ObservedResult.COMMITTED, ObservedResult.ABORTED, ObservedResult.ACTIVE, ObservedResult.ABSENT, ObservedResult.DECIDED);
+    private static final EnumSet<ObservedResult> FLIPPED = EnumSet.of(
+            ObservedResult.COMMITTED,
+            ObservedResult.ABORTED,
+            ObservedResult.ACTIVE,
+            ObservedResult.ABSENT,
+            ObservedResult.DECIDED);
 
     private static ObservedResult flip(List<Observation> calls, SplittableRandom random) {
         int at = random.nextInt(calls.size());
         Observation call = calls.get(at);
-        List<ObservedResult> others = FLIPPED.stream().filter(observedResult -> observedResult != call.result()).toList();
+        List<ObservedResult> others = FLIPPED.stream()
+                .filter(observedResult -> observedResult != call.result())
+                .toList();
         ObservedResult other = others.get(random.nextInt(others.size()));
         calls.set(at, seen(call.operation(), call.invokedNanos(), call.returnedNanos(), other));
         return other;

@@ -36,7 +36,8 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
      * @param failure the failure that occurred while ending it, if any
      * @param endedExternally whether it was ended by SQL, so that its outcome is unknown
      */
-    public record Result(Vote vote, @Nullable Gid gid, @Nullable Exception failure, boolean endedExternally) {}
+    public record Result(
+            Vote vote, @Nullable Gid gid, @Nullable Exception failure, boolean endedExternally) {}
 
     /** {@code callerKey} is the key without the database tag, by which the caller knows the branch; null if no caller assigned one. */
     BranchPreparer(

@@ -33,7 +33,8 @@ public final class BranchTransaction {
      * @param tag suffix of the database's branch ids; null if there is no other database
      * @param replica whether the connection reached a standby, where phase two could not finish the branch
      */
-    public record Location(PreparedBranches branches, @Nullable String tag, boolean replica) {}
+    public record Location(
+            PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
     /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
     public BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
@@ -105,7 +106,8 @@ public final class BranchTransaction {
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
         open.onEnd();
         try {
-            return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica()).vote(connection, timeLeft);
+            return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica())
+                    .vote(connection, timeLeft);
         } finally {
             slot.onEnd();
         }

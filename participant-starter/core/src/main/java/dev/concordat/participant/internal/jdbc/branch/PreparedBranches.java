@@ -127,7 +127,8 @@ public final class PreparedBranches {
 
     /** Describes the tables shared between a branch that is rolling back and an earlier prepared branch of its transaction. */
     public Optional<String> describeSelfConflict(BranchKey key, int backend) {
-        boolean firstBranch = !gidCache.anyKeyMatches(other -> other.transaction().equals(key.transaction()));
+        boolean firstBranch =
+                !gidCache.anyKeyMatches(other -> other.transaction().equals(key.transaction()));
         return firstBranch ? Optional.empty() : store().overlap(owner, key, backend);
     }
 }

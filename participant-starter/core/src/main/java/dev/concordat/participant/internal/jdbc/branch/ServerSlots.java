@@ -70,7 +70,8 @@ final class ServerSlots {
     boolean await(int priorBranches, Duration timeout, Consumer<SlotClaims> onAdmitted) {
         lock.lock();
         try {
-            if (!claims.mayBegin(priorBranches) && (timeout.isZero() || waiters >= maxWaiters || !awaitCapacity(priorBranches, timeout))) {
+            if (!claims.mayBegin(priorBranches)
+                    && (timeout.isZero() || waiters >= maxWaiters || !awaitCapacity(priorBranches, timeout))) {
                 return false;
             }
             onAdmitted.accept(claims);

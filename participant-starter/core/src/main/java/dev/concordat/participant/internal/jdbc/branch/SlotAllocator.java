@@ -68,7 +68,9 @@ public final class SlotAllocator {
         return servers.computeIfAbsent(
                 database.serverProcessKey(),
                 unused -> new ServerSlots(
-                        new SlotClaims(limits.reserve(), limits.minTimeout()), limits.maxWaiters(), shortages::release));
+                        new SlotClaims(limits.reserve(), limits.minTimeout()),
+                        limits.maxWaiters(),
+                        shortages::release));
     }
 
     /**
@@ -138,12 +140,13 @@ public final class SlotAllocator {
      * @return the reason why the branch cannot begin, or null if it can
      */
     public @Nullable String refusal(Collection<DatabaseIdentity> databases, int priorBranches) {
-        List<ServerSlots> candidates = databases.stream().map(this::serverOf).distinct().toList();
+        List<ServerSlots> candidates =
+                databases.stream().map(this::serverOf).distinct().toList();
         // A server that is low on slots must not block access to another that has free slots.
         boolean free = candidates.stream().anyMatch(server -> server.await(priorBranches, Duration.ZERO, unused -> {}))
                 || candidates.stream()
-                        .anyMatch(
-                                server -> server.await(priorBranches, limits.maxWait().dividedBy(candidates.size()), unused -> {}));
+                        .anyMatch(server -> server.await(
+                                priorBranches, limits.maxWait().dividedBy(candidates.size()), unused -> {}));
         return free ? null : shortageMessage();
     }
 

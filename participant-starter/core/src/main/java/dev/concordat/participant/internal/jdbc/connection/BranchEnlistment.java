@@ -1,17 +1,17 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
-import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
-import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
-import dev.concordat.participant.internal.jdbc.database.Databases;
-import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.Databases.Location;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
@@ -93,7 +93,8 @@ public final class BranchEnlistment {
     /**
      * Opens a branch on the application's {@code connection}, unless it joins a held transaction, which has its own.
      */
-    LocalBranch newBranch(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
+    LocalBranch newBranch(
+            BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
             throws SQLException {
         try {
             return open(scope, connection, driver, applicationConnection);
@@ -103,7 +104,8 @@ public final class BranchEnlistment {
         }
     }
 
-    private LocalBranch open(BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
+    private LocalBranch open(
+            BranchScope scope, Connection connection, DriverView driver, ApplicationConnection applicationConnection)
             throws SQLException {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
@@ -121,7 +123,10 @@ public final class BranchEnlistment {
             // A read-only transaction with no earlier held work to read does not need to hold a connection.
             if (joinsHeld || (mayHold(scope) && !readOnly)) {
                 return held.begin(
-                        scope, location.tag(), applicationConnection, heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
+                        scope,
+                        location.tag(),
+                        applicationConnection,
+                        heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
             }
             return EarlyPrepareBranch.begin(
                     scope, newTransaction(scope, location, driver, readOnly, slot), connection, callbacks.get());
@@ -145,7 +150,8 @@ public final class BranchEnlistment {
                         scope.timeLeft(),
                         readOnly,
                         currentSettings.waits()),
-                new BranchTransaction.Location(location.database().resource().branches(), location.tag(), location.isReplica()),
+                new BranchTransaction.Location(
+                        location.database().resource().branches(), location.tag(), location.isReplica()),
                 slot);
     }
 

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 
 /** Supplies a lazy connection with the same DataSource and login as the one that the application acquired. */
 @FunctionalInterface
-interface ConnectionSupplier {
+public interface ConnectionSupplier {
 
     Connection get() throws SQLException;
 }

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
-import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;

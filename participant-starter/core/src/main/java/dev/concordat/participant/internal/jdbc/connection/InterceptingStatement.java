@@ -32,7 +32,8 @@ final class InterceptingStatement implements InvocationHandler {
     }
 
     /** Wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
-    static <S extends Statement> S wrap(Class<S> type, EnlistingConnection connection, S delegate, @Nullable String sql) {
+    static <S extends Statement> S wrap(
+            Class<S> type, EnlistingConnection connection, S delegate, @Nullable String sql) {
         return type.cast(Proxy.newProxyInstance(
                 InterceptingStatement.class.getClassLoader(),
                 new Class<?>[] {type},

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;

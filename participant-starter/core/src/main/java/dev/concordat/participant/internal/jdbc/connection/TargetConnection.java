@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
-import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;

@@ -68,7 +68,9 @@ final class UnenlistedWork {
     /** Called after a statement has succeeded. */
     void onStatementSuccess(boolean written) {
         if (autoCommitScope != null && guard.wasDisabledExternally()) {
-            autoCommitScope.branches().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
+            autoCommitScope
+                    .branches()
+                    .setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
             throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
         if (written && BranchScope.current().isEmpty()) {

@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
-import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
@@ -46,7 +46,8 @@ final class HeldTransaction {
 
     private volatile @Nullable Future<?> timer;
 
-    HeldTransaction(HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
+    HeldTransaction(
+            HeldTransactions manager, BranchTransaction transaction, HeldConnection heldConnection, Duration timeLeft) {
         this.manager = manager;
         this.transaction = transaction;
         this.heldConnection = heldConnection;
@@ -262,7 +263,8 @@ final class HeldTransaction {
         }
         List<BranchKey> undone;
         synchronized (deferred) {
-            List<BranchKey> tail = deferred.subList(Math.min(enlistment.initialDeferredCount(), deferred.size()), deferred.size());
+            List<BranchKey> tail =
+                    deferred.subList(Math.min(enlistment.initialDeferredCount(), deferred.size()), deferred.size());
             undone = List.copyOf(tail);
             tail.clear();
         }
@@ -304,7 +306,8 @@ final class HeldTransaction {
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
             heldConnection.release();
             return new OrderResult(
-                    result.vote(), result.vote() == Vote.REFUSED ? "it could not be prepared: " + result.failure() : null);
+                    result.vote(),
+                    result.vote() == Vote.REFUSED ? "it could not be prepared: " + result.failure() : null);
         } finally {
             heldConnection.unlock();
         }

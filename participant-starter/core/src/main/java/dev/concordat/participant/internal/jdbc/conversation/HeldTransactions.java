@@ -1,12 +1,12 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -44,7 +44,8 @@ public final class HeldTransactions implements AutoCloseable {
     private final DeferredCallbacks callbacks;
     private final ScheduledThreadPoolExecutor scheduler;
     private final Map<TransactionId, HeldTransaction> open = new LinkedHashMap<>();
-    private final ExpiringCache<BranchKey, CastVote> votes = new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
+    private final ExpiringCache<BranchKey, CastVote> votes =
+            new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private final ExpiringCache<TransactionId, String> endReasons =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
     private boolean draining;
@@ -96,7 +97,9 @@ public final class HeldTransactions implements AutoCloseable {
      *
      * @param factory creates a new branch on a connection
      */
-    public HeldWork begin(BranchScope scope, @Nullable String tag, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
+    public HeldWork begin(
+            BranchScope scope, @Nullable String tag, ApplicationConnection applicationConnection, BranchFactory factory)
+            throws SQLException {
         while (true) {
             HeldTransaction held;
             boolean isNew = false;
@@ -153,7 +156,8 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Begins the first unit of work. The application gives up the connection here, even if this fails. */
-    private static HeldWork beginFirst(BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection) throws SQLException {
+    private static HeldWork beginFirst(
+            BranchScope scope, HeldTransaction held, ApplicationConnection applicationConnection) throws SQLException {
         HeldWork work = new HeldWork(scope, held.key().branch(), held, false);
         try {
             applicationConnection.transferOwnership();
@@ -168,11 +172,12 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Begins a branch. */
     @FunctionalInterface
-    interface BranchFactory {
+    public interface BranchFactory {
         BranchTransaction create(Connection connection) throws SQLException;
     }
 
-    private HeldTransaction create(BranchScope scope, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
+    private HeldTransaction create(
+            BranchScope scope, ApplicationConnection applicationConnection, BranchFactory factory) throws SQLException {
         TransactionId transaction = scope.transaction();
         Optional<String> reason = endReasons.get(transaction);
         if (reason.isPresent()) {
@@ -185,17 +190,21 @@ public final class HeldTransactions implements AutoCloseable {
         if (open.size() >= maxHeld) {
             throw BranchRefusedException.overloaded(
                     transaction,
-                    "this instance holds " + maxHeld + " transactions open already; raise concordat.participant.max-held"
+                    "this instance holds " + maxHeld
+                            + " transactions open already; raise concordat.participant.max-held"
                             + " together with the connection pool size, or use prepare = ON_RETURN",
                     null);
         }
         Connection connection = applicationConnection.current();
         BranchTransaction branchTransaction = factory.create(connection);
         HeldTransaction held = new HeldTransaction(
-                this, branchTransaction, new HeldConnection(branchTransaction, connection, applicationConnection.session()), scope.timeLeft());
+                this,
+                branchTransaction,
+                new HeldConnection(branchTransaction, connection, applicationConnection.session()),
+                scope.timeLeft());
         open.put(transaction, held);
-        held.setTimer(
-                scheduler.schedule(() -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
+        held.setTimer(scheduler.schedule(
+                () -> held.abort("it timed out"), scope.timeLeft().toMillis(), TimeUnit.MILLISECONDS));
         return held;
     }
 
@@ -254,7 +263,8 @@ public final class HeldTransactions implements AutoCloseable {
 
     /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */
     public void fireCallbacks(BranchKey key, boolean committed) {
-        votes.get(key).ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
+        votes.get(key)
+                .ifPresent(castVote -> castVote.deferred().forEach(workKey -> callbacks.fire(workKey, committed)));
     }
 
     /** Whether callbacks of its calls wait for its outcome. */

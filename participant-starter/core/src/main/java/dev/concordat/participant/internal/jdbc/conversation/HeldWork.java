@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -50,7 +50,8 @@ public final class HeldWork extends LocalBranch {
 
     /** Whether the current thread is nested in this work: it is the work's thread, or received its context from it. */
     boolean enclosesCurrentThread() {
-        return isOnCurrentThread() || local.filter(ContextSnapshot::isSubmittedFrom).isPresent();
+        return isOnCurrentThread()
+                || local.filter(ContextSnapshot::isSubmittedFrom).isPresent();
     }
 
     /** {@code startSavepoint} is the savepoint at which the work began; null if it began the whole transaction. */
@@ -174,7 +175,8 @@ public final class HeldWork extends LocalBranch {
             held.commitWork(this);
         } catch (SQLException | RuntimeException e) {
             onRollback();
-            scope().branches().recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
+            scope().branches()
+                    .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
             throw e;
         }
         scope().branches().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());

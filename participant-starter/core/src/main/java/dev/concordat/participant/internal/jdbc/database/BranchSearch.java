@@ -58,7 +58,8 @@ final class BranchSearch {
      * Executes an order in the candidate database that has the branch. {@code mayBeElsewhere} means that the branch may be
      * in none of the candidates.
      */
-    static OrderResult execute(Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean mayBeElsewhere) {
+    static OrderResult execute(
+            Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean mayBeElsewhere) {
         List<Optional<BranchEvidence>> found = new ArrayList<>();
         if (order != Order.ABORT) {
             candidates.forEach(database -> found.add(readEvidence(database, key)));
@@ -102,7 +103,8 @@ final class BranchSearch {
         }
     }
 
-    private static BranchAction.@Nullable Result tryExecute(ParticipatingDatabase database, Order order, BranchKey key) {
+    private static BranchAction.@Nullable Result tryExecute(
+            ParticipatingDatabase database, Order order, BranchKey key) {
         try {
             OrderResult result = database.resource().execute(order, key);
             return new BranchAction.Result(result.result(), result.detail());

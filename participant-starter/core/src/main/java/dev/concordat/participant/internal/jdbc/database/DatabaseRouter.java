@@ -31,7 +31,8 @@ final class DatabaseRouter implements DefaultResource {
     private final BooleanSupplier hasPendingDataSources;
 
     /** {@code all} is the registry's live list. A DataSource is pending until its bean is created. */
-    DatabaseRouter(List<ParticipatingDatabase> all, DatabaseTopology databaseTopology, BooleanSupplier hasPendingDataSources) {
+    DatabaseRouter(
+            List<ParticipatingDatabase> all, DatabaseTopology databaseTopology, BooleanSupplier hasPendingDataSources) {
         this.all = all;
         this.databaseTopology = databaseTopology;
         this.hasPendingDataSources = hasPendingDataSources;

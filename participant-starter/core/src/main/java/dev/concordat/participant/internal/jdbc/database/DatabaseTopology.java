@@ -37,7 +37,8 @@ record DatabaseTopology(List<ParticipatingDatabase> all) {
     /** Whether another primary has the origin of this database. */
     boolean hasClone(DatabaseIdentity database) {
         return all.stream()
-                .anyMatch(other -> !other.isStandby() && other.sharesOriginWith(database) && !other.connectsTo(database));
+                .anyMatch(
+                        other -> !other.isStandby() && other.sharesOriginWith(database) && !other.connectsTo(database));
     }
 
     /** Whether a database has never been reached: it may be a clone of any other. */
@@ -55,8 +56,8 @@ record DatabaseTopology(List<ParticipatingDatabase> all) {
         return all.stream()
                 .filter(database -> database.metadata()
                         .map(ConnectionMetadata::database)
-                        .filter(identity ->
-                                identity.tag().equals(tag) || identity.cloneTag().equals(tag))
+                        .filter(identity -> identity.tag().equals(tag)
+                                || identity.cloneTag().equals(tag))
                         .isPresent())
                 .filter(database -> !isReplica(database))
                 .toList();

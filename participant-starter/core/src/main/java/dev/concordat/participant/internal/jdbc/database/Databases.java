@@ -33,7 +33,8 @@ public final class Databases {
          * @param tag suffix of the database's branch ids; null if there is no other database
          * @param metadata the connection's metadata
          */
-        record Found(ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata metadata) implements Location {
+        record Found(
+                ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata metadata) implements Location {
 
             /** Whether the connection reached a standby other than the server of phase two: it must prepare nothing. */
             public boolean isReplica() {
@@ -100,7 +101,8 @@ public final class Databases {
 
     /** Whether a database cannot be searched yet: a standby without its primary, or one whose DataSource is not created. */
     public boolean isIncomplete() {
-        return !pendingSources.isEmpty() || all.stream().anyMatch(database -> database.isStandby() && !isReplica(database));
+        return !pendingSources.isEmpty()
+                || all.stream().anyMatch(database -> database.isStandby() && !isReplica(database));
     }
 
     /** Whether another primary seems to be a clone of this one. It may also be the same server, known from before a restart. */
@@ -129,7 +131,8 @@ public final class Databases {
         if (database == null) {
             return new Location.NotFound(explainNotFound(metadata));
         }
-        return new Location.Found(database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata);
+        return new Location.Found(
+                database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata);
     }
 
     /** A branch on a standby only reads, so it can belong to the primary. */
@@ -152,7 +155,8 @@ public final class Databases {
     private @Nullable ParticipatingDatabase reconnectAfterRestart(Connection connection, ConnectionMetadata metadata)
             throws SQLException {
         List<ParticipatingDatabase> others = all.stream()
-                .filter(database -> database.sharesOriginWith(metadata.database()) && !database.connectsTo(metadata.database()))
+                .filter(database ->
+                        database.sharesOriginWith(metadata.database()) && !database.connectsTo(metadata.database()))
                 .sorted(Comparator.comparing(ParticipatingDatabase::isStandby))
                 .toList();
         if (!others.isEmpty() && !connection.isValid(VALIDATION_SECONDS)) {
@@ -160,7 +164,8 @@ public final class Databases {
                     "The connection is broken: its database server has restarted or failed over", "08006");
         }
         for (ParticipatingDatabase database : others) {
-            if (findPhaseTwoDatabase(metadata) == null && !(database.refresh() && database.connectsTo(metadata.database()))) {
+            if (findPhaseTwoDatabase(metadata) == null
+                    && !(database.refresh() && database.connectsTo(metadata.database()))) {
                 database.reconnect();
                 database.refresh();
             }
@@ -182,8 +187,8 @@ public final class Databases {
     }
 
     private String explainNotFound(ConnectionMetadata metadata) {
-        String prefix = "the connection has reached the database '" + metadata.name() + "' as the role '" + metadata.role()
-                + "', ";
+        String prefix = "the connection has reached the database '" + metadata.name() + "' as the role '"
+                + metadata.role() + "', ";
         Optional<ParticipatingDatabase> sameDatabase = all.stream()
                 .filter(database -> !database.isStandby())
                 .filter(database -> database.connectsTo(metadata.database())

@@ -1,14 +1,14 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
-import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
@@ -153,7 +153,8 @@ public final class JdbcResource implements DefaultResource {
                 .inDoubt(owner())
                 .forEach(branch -> all.add(
                         isKnownLocally(branch.branch())
-                                ? new PreparedBranch(branch.branch(), branch.age(), effectiveTimeout.apply(branch.timeout()))
+                                ? new PreparedBranch(
+                                        branch.branch(), branch.age(), effectiveTimeout.apply(branch.timeout()))
                                 : branch));
         all.addAll(held.awaitingVote());
         return all;
@@ -186,9 +187,7 @@ public final class JdbcResource implements DefaultResource {
             held.abortIfHeld(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
         }
         return executePlan(
-                order,
-                key,
-                new PhaseTwoPlan(order, branches.gidCache().get(key).orElse(null)));
+                order, key, new PhaseTwoPlan(order, branches.gidCache().get(key).orElse(null)));
     }
 
     @Override

@@ -250,9 +250,7 @@ public final class ParticipatingDatabase {
     /** Records the gids that a scan has just found on the server; null if the scan failed. */
     public void recordScan(@Nullable Collection<String> gids) {
         lastScan = new ScanResult(
-                gids == null || resource.ownsAny(gids),
-                gids == null ? Set.of() : Set.copyOf(gids),
-                System.nanoTime());
+                gids == null || resource.ownsAny(gids), gids == null ? Set.of() : Set.copyOf(gids), System.nanoTime());
     }
 
     /** Runs the deferred callbacks of branches that, according to the last scan, other instances have finished. */

@@ -1,8 +1,5 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.branch.PrimaryTracker;
-import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
@@ -10,6 +7,9 @@ import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
+import dev.concordat.participant.internal.jdbc.branch.PrimaryTracker;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.WriteResult;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
@@ -73,7 +73,8 @@ final class PhaseTwoExecutor {
             } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
                 step = readFence(order, key, plan);
             } else if (step instanceof PhaseTwoPlan.Step.Perform perform) {
-                WriteResult writeResult = perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
+                WriteResult writeResult =
+                        perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
                 replicated = writeResult.replicated();
                 step = plan.onPerformed(writeResult.effect());
             } else if (step instanceof PhaseTwoPlan.Step.Done done) {
@@ -99,7 +100,9 @@ final class PhaseTwoExecutor {
         if (replicated && (mustBeDurable || result.result() == Vote.REFUSED)) {
             return null;
         }
-        if (mustBeDurable && server.isSamePrimarySince(epoch) && !branches.store().awaitReplication(owner)) {
+        if (mustBeDurable
+                && server.isSamePrimarySince(epoch)
+                && !branches.store().awaitReplication(owner)) {
             return "the synchronous standby has not confirmed this branch yet";
         }
         return server.isSamePrimarySince(epoch) ? null : PrimaryTracker.PRIMARY_CHANGED;

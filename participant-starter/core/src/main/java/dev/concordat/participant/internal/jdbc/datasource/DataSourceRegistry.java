@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
@@ -92,7 +92,8 @@ public final class DataSourceRegistry implements DisposableBean {
      * checked later, in {@link #verify()}, because the application's migrations may still fulfill them.
      */
     synchronized void register(String name, DataSource dataSource, DataSourceRole role) {
-        roles.merge(name, role, (previous, current) -> previous == DataSourceRole.ENLISTED_BY_TARGET ? current : previous);
+        roles.merge(
+                name, role, (previous, current) -> previous == DataSourceRole.ENLISTED_BY_TARGET ? current : previous);
         if (role != DataSourceRole.PARTICIPATING) {
             if (role != DataSourceRole.ENLISTED_BY_TARGET) {
                 databases.markCreated(name);
@@ -120,7 +121,8 @@ public final class DataSourceRegistry implements DisposableBean {
     /** Adds the database behind a DataSource. Returns false if it is redundant and was removed again. */
     private boolean addDatabase(String source, DataSource leaf) {
         try {
-            PhaseTwoPool connections = new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
+            PhaseTwoPool connections =
+                    new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
             ParticipatingDatabase database = ParticipatingDatabase.create(
                     source,
                     connections.dataSource(),
@@ -194,7 +196,8 @@ public final class DataSourceRegistry implements DisposableBean {
         for (List<DatabaseEntry> group : FormerLogins.withChangedLogin(entries())) {
             DatabaseEntry first = group.get(0);
             try {
-                boolean separatePool = addDatabase(first.source(), first.connections().applicationDataSource());
+                boolean separatePool =
+                        addDatabase(first.source(), first.connections().applicationDataSource());
                 group.forEach(entry -> entry.connections().onLoginChanged(separatePool));
                 LOG.info(
                         "The DataSource changed its database user, and phase two"

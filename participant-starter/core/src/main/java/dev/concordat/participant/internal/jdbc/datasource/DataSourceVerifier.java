@@ -34,7 +34,8 @@ public final class DataSourceVerifier implements SmartInitializingSingleton {
         if (only != null && !(beans.containsBean(only) && beans.isTypeMatch(only, DataSource.class))) {
             throw new InvalidSettingException(
                     "There is no DataSource bean '" + only + "'.",
-                    "Correct " + DATA_SOURCE_PROPERTY + ", or remove it: by default, every DataSource that is not listed in"
+                    "Correct " + DATA_SOURCE_PROPERTY
+                            + ", or remove it: by default, every DataSource that is not listed in"
                             + " concordat.participant.excluded-data-sources participates.");
         }
         for (String excluded : exclusions.excluded()) {

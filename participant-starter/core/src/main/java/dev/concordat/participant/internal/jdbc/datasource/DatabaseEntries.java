@@ -42,7 +42,8 @@ final class DatabaseEntries {
     boolean isKnown(DataSource leaf) {
         DataSource pool = DataSourceChain.unwrapPool(leaf);
         return entries.stream()
-                .anyMatch(entry -> DataSourceChain.unwrapPool(entry.connections().applicationDataSource()) == pool);
+                .anyMatch(
+                        entry -> DataSourceChain.unwrapPool(entry.connections().applicationDataSource()) == pool);
     }
 
     /**

@@ -194,7 +194,9 @@ public final class DatabaseInitializer implements SmartLifecycle, DisposableBean
     void onShutdown() {
         List<PendingRecovery> blocked;
         synchronized (this) {
-            blocked = recoveries.stream().filter(pending -> pending.recovery().hasBlockingBranches()).toList();
+            blocked = recoveries.stream()
+                    .filter(pending -> pending.recovery().hasBlockingBranches())
+                    .toList();
             closeRecoveries();
         }
         blocked.forEach(pending -> pending.cancelWork().run());

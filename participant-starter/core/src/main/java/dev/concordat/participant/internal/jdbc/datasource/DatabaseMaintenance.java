@@ -70,7 +70,8 @@ public final class DatabaseMaintenance implements SmartLifecycle {
         capacity.check(dataSources.entries());
     }
 
-    private void purge(Map<PurgeTarget, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> factory) {
+    private void purge(
+            Map<PurgeTarget, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> factory) {
         List<ParticipatingDatabase> databases = dataSources.entries().stream()
                 .map(DatabaseEntry::database)
                 .filter(database -> database.metadata()

@@ -34,8 +34,9 @@ final class FormerLogins {
 
     private static List<List<DatabaseEntry>> byDataSource(List<DatabaseEntry> entries) {
         IdentityHashMap<DataSource, List<DatabaseEntry>> found = new IdentityHashMap<>();
-        entries.forEach(entry -> found.computeIfAbsent(entry.connections().applicationDataSource(), unused -> new ArrayList<>())
-                .add(entry));
+        entries.forEach(
+                entry -> found.computeIfAbsent(entry.connections().applicationDataSource(), unused -> new ArrayList<>())
+                        .add(entry));
         return List.copyOf(found.values());
     }
 

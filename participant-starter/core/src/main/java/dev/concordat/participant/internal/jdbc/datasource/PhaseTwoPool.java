@@ -73,7 +73,8 @@ public final class PhaseTwoPool implements AutoCloseable {
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(0);
         // Callers retry, so an unreachable database must not block their threads for long.
-        config.setConnectionTimeout(Math.min(applicationPool.getConnectionTimeout(), Math.max(250, timeout.toMillis())));
+        config.setConnectionTimeout(
+                Math.min(applicationPool.getConnectionTimeout(), Math.max(250, timeout.toMillis())));
         // The application's own pool reports a database that is unreachable at startup.
         config.setInitializationFailTimeout(-1);
     }

@@ -26,7 +26,8 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
     @Override
     public void schedule(BackgroundWork work, Duration interval) {
         work.repeat("watch the databases", interval, registry::checkDatabases);
-        work.repeat("check for free prepared transaction slots", SLOT_CHECK_INTERVAL, registry.admission()::scanOnShortage);
+        work.repeat(
+                "check for free prepared transaction slots", SLOT_CHECK_INTERVAL, registry.admission()::scanOnShortage);
     }
 
     @Override

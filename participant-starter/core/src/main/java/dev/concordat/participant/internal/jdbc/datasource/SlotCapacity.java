@@ -42,7 +42,8 @@ public final class SlotCapacity {
                 Demand demand = new Demand(entry.source(), entry.connections().applicationPoolSize(), status.slots());
                 entry.database()
                         .metadata()
-                        .ifPresent(metadata -> servers.merge(metadata.database().serverProcessKey(), demand, Demand::plus));
+                        .ifPresent(metadata ->
+                                servers.merge(metadata.database().serverProcessKey(), demand, Demand::plus));
             }
         }
         for (Demand demand : servers.values()) {

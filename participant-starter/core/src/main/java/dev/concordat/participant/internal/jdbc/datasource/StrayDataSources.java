@@ -21,8 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 public final class StrayDataSources implements SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayDataSources.class);
-    private static final List<String> IGNORED_PACKAGES =
-            List.of("org.flywaydb.", "liquibase.", "com.zaxxer.hikari.");
+    private static final List<String> IGNORED_PACKAGES = List.of("org.flywaydb.", "liquibase.", "com.zaxxer.hikari.");
 
     private final ConfigurableListableBeanFactory beans;
     private final Exclusions exclusions;

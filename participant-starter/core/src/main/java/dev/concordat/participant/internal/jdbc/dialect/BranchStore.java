@@ -26,7 +26,8 @@ public interface BranchStore {
      * @param finishable whether this service's role can finish it
      * @param finishableAsMember whether this service's role can switch to the owner
      */
-    record PreparedTransaction(String gid, String owner, String serviceRole, boolean finishable, boolean finishableAsMember) {
+    record PreparedTransaction(
+            String gid, String owner, String serviceRole, boolean finishable, boolean finishableAsMember) {
         public boolean isForeign() {
             return !finishable && !finishableAsMember;
         }

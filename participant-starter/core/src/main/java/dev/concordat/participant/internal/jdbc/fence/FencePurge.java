@@ -123,9 +123,12 @@ public final class FencePurge {
     private static PurgeRule.@Nullable Row row(ExpiredRow expired) {
         Position rowPosition = expired.position();
         try {
-            BranchKey key = new BranchKey(TransactionId.parse(rowPosition.transaction()), new BranchId(rowPosition.branch()), null);
+            BranchKey key = new BranchKey(
+                    TransactionId.parse(rowPosition.transaction()), new BranchId(rowPosition.branch()), null);
             FenceKind kind = expired.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
-            return key.transaction().createdAt().isAfter(expired.now()) ? null : new PurgeRule.Row(key, kind, expired.age());
+            return key.transaction().createdAt().isAfter(expired.now())
+                    ? null
+                    : new PurgeRule.Row(key, kind, expired.age());
         } catch (IllegalArgumentException malformed) {
             LOG.debug("A malformed fence row is not purged, position={}", rowPosition, malformed);
             return null;

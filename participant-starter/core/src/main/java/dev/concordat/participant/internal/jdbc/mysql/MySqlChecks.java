@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
-import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.DatabaseMetaData;
@@ -92,7 +92,8 @@ final class MySqlChecks implements DatabaseChecks {
                         listing.owned().stream().map(branch -> branch.gid().format()),
                         listing.others().stream().map(Xid::toString))
                 .toList();
-        long oldest = listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
+        long oldest =
+                listing.owned().isEmpty() ? 0 : listing.owned().get(0).age().toSeconds();
         return new DatabaseStatus(DatabaseStatus.UNLIMITED, names, List.of(), oldest);
     }
 

@@ -48,7 +48,8 @@ final class MySqlConversation implements ConversationSql {
     public String mark(TransactionId transaction, String mark) {
         markerBranch = MARK + mark;
         return "insert into " + database.fence().name()
-                + " (transaction_id, branch, participant, kind, coordinator) values ('" + transaction + "', '" + markerBranch
+                + " (transaction_id, branch, participant, kind, coordinator) values ('" + transaction + "', '"
+                + markerBranch
                 + "', '" + owner.participant() + "', 'held', '" + owner.clusterOf(key) + "')";
     }
 

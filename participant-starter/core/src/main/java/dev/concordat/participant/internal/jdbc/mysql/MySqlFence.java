@@ -128,7 +128,8 @@ final class MySqlFence implements FenceStore {
     /** One transaction for the whole batch, so that it is flushed once. */
     @Override
     public int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys) {
-        String sql = "delete from " + table().name() + " where transaction_id = ? and branch = ? and " + EXPIRED_CONDITION;
+        String sql =
+                "delete from " + table().name() + " where transaction_id = ? and branch = ? and " + EXPIRED_CONDITION;
         return Objects.requireNonNull(purge.execute((ConnectionCallback<Integer>) connection -> {
             connection.setAutoCommit(false);
             try (PreparedStatement statement = connection.prepareStatement(sql)) {

@@ -93,7 +93,8 @@ final class MySqlMetadata {
     }
 
     /** {@code opensTransaction} is true if the query opens a transaction, which would prevent XA START. */
-    private static CachedDatabase identify(Connection connection, Login login, boolean opensTransaction) throws SQLException {
+    private static CachedDatabase identify(Connection connection, Login login, boolean opensTransaction)
+            throws SQLException {
         String id = (MySqlFenceSchema.isListed(connection) ? storedId(connection) : Optional.<String>empty())
                 .orElse("started " + Long.toHexString(login.server()));
         if (opensTransaction) {
@@ -101,7 +102,8 @@ final class MySqlMetadata {
         }
         CRC32 schema = new CRC32();
         schema.update(login.schema().getBytes(StandardCharsets.UTF_8));
-        return new CachedDatabase(new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
+        return new CachedDatabase(
+                new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
     }
 
     private static Optional<String> storedId(Connection connection) throws SQLException {

@@ -65,7 +65,8 @@ record MySqlTraits(
                 statements.stream()
                         .allMatch(statement -> QUERY.matcher(statement).lookingAt()
                                 && !WRITES.matcher(statement).find()),
-                statements.stream().anyMatch(statement -> READ_WRITE.matcher(statement).find()),
+                statements.stream()
+                        .anyMatch(statement -> READ_WRITE.matcher(statement).find()),
                 statements.size() == 1
                         && SETS_TRANSACTION.matcher(statements.get(0)).lookingAt(),
                 TARGETS.stream()

@@ -58,7 +58,8 @@ final class SqlScanner {
         if (sql.startsWith("*/", position) && !sql.startsWith("*/*", position)) {
             return position + 2;
         }
-        boolean dashes = sql.startsWith("--", position) && (position + 2 == sql.length() || sql.charAt(position + 2) <= ' ');
+        boolean dashes =
+                sql.startsWith("--", position) && (position + 2 == sql.length() || sql.charAt(position + 2) <= ' ');
         return dashes || sql.charAt(position) == '#' ? after(sql, "\n", position) : position;
     }
 

@@ -16,7 +16,8 @@ final class TableEngines {
             " from information_schema.tables where table_schema = ? and " + NON_TRANSACTIONAL;
 
     private final MySqlDatabase database;
-    private final ExpiringCache<Table, Boolean> transactionalTables = new ExpiringCache<>(MAX_TABLES, CACHE_TTL, System::nanoTime);
+    private final ExpiringCache<Table, Boolean> transactionalTables =
+            new ExpiringCache<>(MAX_TABLES, CACHE_TTL, System::nanoTime);
     private final ExpiringCache<String, Boolean> affectedSchemas = new ExpiringCache<>(1, CACHE_TTL, System::nanoTime);
 
     TableEngines(MySqlDatabase database) {

@@ -19,7 +19,8 @@ final class GuardedCommit {
             + "; select ('no reader, but transaction ' || pg_catalog.pg_current_xact_id_if_assigned()::text)::int;"
             + " commit";
 
-    private static final String RESTORE_SAVEPOINT = "rollback to savepoint " + SAVEPOINT + "; release savepoint " + SAVEPOINT;
+    private static final String RESTORE_SAVEPOINT =
+            "rollback to savepoint " + SAVEPOINT + "; release savepoint " + SAVEPOINT;
     private static final String INVALID_TEXT = "22P02";
 
     private GuardedCommit() {}

@@ -119,8 +119,9 @@ final class LockWaitWatchdog {
                 .toList();
         List<LockInspector.Wait> waits = slow.isEmpty()
                 ? List.of()
-                : inspector.waits(
-                        slow.stream().map(statement -> statement.branch().backend()).toList());
+                : inspector.waits(slow.stream()
+                        .map(statement -> statement.branch().backend())
+                        .toList());
         for (SlowStatement statement : slow) {
             evaluate(statement, waits);
         }
@@ -128,7 +129,9 @@ final class LockWaitWatchdog {
             currentReports.send(
                     slow,
                     waits,
-                    branches.stream().filter(branch -> branch.isOlderThan(SLOW_THRESHOLD)).toList());
+                    branches.stream()
+                            .filter(branch -> branch.isOlderThan(SLOW_THRESHOLD))
+                            .toList());
         }
     }
 
@@ -164,9 +167,12 @@ final class LockWaitWatchdog {
             return new StatementWait.CancelReason.OwnBranch(holder.get(), wait.lockDescription());
         }
         Duration lockTimeout = branch.lockTimeout();
-        boolean timedOut =
-                wait.waited().isZero() ? branch.isSlow(lockTimeout) : wait.waited().compareTo(lockTimeout) >= 0;
-        return !lockTimeout.isZero() && timedOut ? new StatementWait.CancelReason.TimedOut(lockTimeout, wait.lockDescription(), wait.holder()) : null;
+        boolean timedOut = wait.waited().isZero()
+                ? branch.isSlow(lockTimeout)
+                : wait.waited().compareTo(lockTimeout) >= 0;
+        return !lockTimeout.isZero() && timedOut
+                ? new StatementWait.CancelReason.TimedOut(lockTimeout, wait.lockDescription(), wait.holder())
+                : null;
     }
 
     private void cancel(SlowStatement statement, StatementWait.CancelReason reason) throws SQLException {

@@ -113,7 +113,9 @@ final class NotifySources {
     /** Reads the catalog again in the background if the list is stale. Never blocks: the caller enforces lock timeouts. */
     void refresh() {
         CachedNames cached = cache.get();
-        if (cached != null && nanoClock.getAsLong() - cached.loadedAt() > CACHE_TTL_NANOS && refreshing.compareAndSet(false, true)) {
+        if (cached != null
+                && nanoClock.getAsLong() - cached.loadedAt() > CACHE_TTL_NANOS
+                && refreshing.compareAndSet(false, true)) {
             background.execute(() -> replace(cached));
         }
     }
@@ -134,8 +136,8 @@ final class NotifySources {
     private CachedNames read() {
         List<Definition> definitions = jdbc.query(
                 DEFINITIONS,
-                (row, number) ->
-                        new Definition(row.getString("name"), String.valueOf(row.getString("text")), row.getBoolean("view")));
+                (row, number) -> new Definition(
+                        row.getString("name"), String.valueOf(row.getString("text")), row.getBoolean("view")));
         return new CachedNames(pattern(closure(definitions)), nanoClock.getAsLong());
     }
 

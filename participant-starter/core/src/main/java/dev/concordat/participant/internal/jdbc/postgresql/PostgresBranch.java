@@ -181,8 +181,9 @@ final class PostgresBranch implements OpenBranch {
         if (driver.state() == DriverView.State.IDLE) {
             throw context.onEndedExternally();
         }
-        String lockTimeoutSql =
-                maySetLockTimeout || unwrapped ? GuardedPrepare.setLockTimeoutIfUnset(defaultLockTimeout) : GuardedPrepare.setLockTimeout(defaultLockTimeout);
+        String lockTimeoutSql = maySetLockTimeout || unwrapped
+                ? GuardedPrepare.setLockTimeoutIfUnset(defaultLockTimeout)
+                : GuardedPrepare.setLockTimeout(defaultLockTimeout);
         prepare.prepare(connection, gid, lockTimeoutSql, context);
     }
 

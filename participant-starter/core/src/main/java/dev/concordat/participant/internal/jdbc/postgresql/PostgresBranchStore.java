@@ -56,7 +56,8 @@ final class PostgresBranchStore implements BranchStore {
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new PostgresBranch(start, notifySources, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));
+        return new PostgresBranch(
+                start, notifySources, watchdog(), new PostgresPrepare(start, fence, roles(), prepared));
     }
 
     @Override
@@ -119,8 +120,9 @@ final class PostgresBranchStore implements BranchStore {
     @Override
     public List<String> unfinishable(Gid.Owner owner) {
         return prepared.foreign(owner).stream()
-                .map(transaction -> transaction.gid() + ": prepared, owner " + transaction.owner() + ", this service is " + transaction.serviceRole()
-                        + ": GRANT " + transaction.owner() + " TO " + transaction.serviceRole())
+                .map(transaction -> transaction.gid() + ": prepared, owner " + transaction.owner()
+                        + ", this service is " + transaction.serviceRole() + ": GRANT " + transaction.owner() + " TO "
+                        + transaction.serviceRole())
                 .toList();
     }
 

@@ -28,9 +28,12 @@ final class PostgresPrepare {
     }
 
     /** {@code lockTimeoutSql} is the statement that limits the lock wait of PREPARE. */
-    void prepare(Connection connection, Gid gid, String lockTimeoutSql, OpenBranch.VoteContext context) throws SQLException {
+    void prepare(Connection connection, Gid gid, String lockTimeoutSql, OpenBranch.VoteContext context)
+            throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            context.prepare(gid, () -> execute(statement, GuardedPrepare.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
+            context.prepare(
+                    gid,
+                    () -> execute(statement, GuardedPrepare.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
             if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
             }
@@ -42,10 +45,12 @@ final class PostgresPrepare {
      * would deliver it before the decision. PREPARE rejects a transaction that has notified. One that has only read is
      * rolled back after this trial, which has no effect.
      */
-    void verifyNoNotifications(Connection connection, Duration timeLeft, OpenBranch.VoteContext context) throws SQLException {
+    void verifyNoNotifications(Connection connection, Duration timeLeft, OpenBranch.VoteContext context)
+            throws SQLException {
         Gid gid = new Gid(start.owner(), start.key(), timeLeft);
         try (Statement statement = connection.createStatement()) {
-            context.prepare(gid, () -> execute(statement, roleResetSql() + "prepare transaction '" + gid.format() + "'"));
+            context.prepare(
+                    gid, () -> execute(statement, roleResetSql() + "prepare transaction '" + gid.format() + "'"));
         }
         prepared.rollBack(gid.format(), null);
         context.onTrialRolledBack(gid);

@@ -44,7 +44,8 @@ record PostgresTraits(
                     + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-    private static final Pattern ROLLBACK_TO_SAVEPOINT = Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
+    private static final Pattern ROLLBACK_TO_SAVEPOINT =
+            Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
     private static final Pattern SETS_SESSION =
             Pattern.compile("(^|;)\\s*(set\\s+(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)");
 
@@ -79,7 +80,8 @@ record PostgresTraits(
 
     /** Returns a copy for a text that has turned out to write. */
     PostgresTraits asWrite() {
-        return new PostgresTraits(transactionCommand, mentionsNotify, mentionsLockTimeout, rollsBackToSavepoint, setsSessionState, false);
+        return new PostgresTraits(
+                transactionCommand, mentionsNotify, mentionsLockTimeout, rollsBackToSavepoint, setsSessionState, false);
     }
 
     private static @Nullable String command(String sql) {

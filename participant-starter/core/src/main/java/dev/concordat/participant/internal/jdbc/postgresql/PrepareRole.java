@@ -23,8 +23,9 @@ final class PrepareRole {
 
     private static final String ROLES_QUERY = "select session_user, current_user,"
             + " (select rolsuper from pg_catalog.pg_roles where rolname = current_user)";
-    private static final String MEMBERSHIP_QUERY = "select coalesce((select pg_catalog.pg_has_role(current_user, oid, 'MEMBER')"
-            + " from pg_catalog.pg_roles where rolname = ?), false)";
+    private static final String MEMBERSHIP_QUERY =
+            "select coalesce((select pg_catalog.pg_has_role(current_user, oid, 'MEMBER')"
+                    + " from pg_catalog.pg_roles where rolname = ?), false)";
 
     private static final int MAX_LOGINS = 1_000;
     private static final Duration CACHE_TTL = Duration.ofMinutes(10);

@@ -77,8 +77,8 @@ final class PreparedTransactions {
     /** Returns this participant's prepared transactions that this service may not finish, oldest first. */
     List<PreparedTransaction> foreign(Gid.Owner owner) {
         return jdbc.query(QUERY, (row, number) -> mapRow(row), Gid.PREFIX).stream()
-                .filter(transaction ->
-                        transaction.isForeign() && Gid.parse(owner, transaction.gid()).isPresent())
+                .filter(transaction -> transaction.isForeign()
+                        && Gid.parse(owner, transaction.gid()).isPresent())
                 .toList();
     }
 

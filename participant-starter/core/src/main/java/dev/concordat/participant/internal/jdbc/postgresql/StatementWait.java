@@ -36,7 +36,8 @@ final class StatementWait {
         record OwnBranch(BranchKey holder, String lockDescription) implements CancelReason {
             @Override
             public String toString() {
-                return "it waits for " + lockDescription + ", held by branch " + holder.branch() + " of the same transaction";
+                return "it waits for " + lockDescription + ", held by branch " + holder.branch()
+                        + " of the same transaction";
             }
         }
 
@@ -50,7 +51,9 @@ final class StatementWait {
 
         /** The statement exceeded the lock timeout while waiting for another transaction. */
         record TimedOut(
-                Duration lockTimeout, String lockDescription, @Nullable String holder) implements CancelReason {
+                Duration lockTimeout,
+                String lockDescription,
+                @Nullable String holder) implements CancelReason {
             @Override
             public String toString() {
                 return "it has waited longer than " + lockTimeout.toMillis() + " ms for " + lockDescription
@@ -154,7 +157,9 @@ final class StatementWait {
             return new SQLException(
                     "Branch " + key.branch() + " of transaction " + key.transaction() + " has waited longer than "
                             + timedOut.lockTimeout().toMillis() + " ms for " + timedOut.lockDescription()
-                            + (timedOut.holder() == null ? "" : ", held by the prepared transaction " + timedOut.holder())
+                            + (timedOut.holder() == null
+                                    ? ""
+                                    : ", held by the prepared transaction " + timedOut.holder())
                             + " (concordat.participant.lock-timeout)",
                     PostgresStates.LOCK_NOT_AVAILABLE,
                     e);

@@ -54,17 +54,23 @@ final class WaitReports {
             return;
         }
         List<Hold> holds = open.stream()
-                .map(branch -> new Hold(branch.key().transaction().value(), database.serverProcessKey(), branch.backend()))
+                .map(branch ->
+                        new Hold(branch.key().transaction().value(), database.serverProcessKey(), branch.backend()))
                 .toList();
         channel.send(waits, holds, deadlock -> slow.stream()
-                .filter(statement -> statement.branch().key().transaction().value().equals(deadlock.victim()))
-                .forEach(statement -> cancel.accept(statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle()))));
+                .filter(statement ->
+                        statement.branch().key().transaction().value().equals(deadlock.victim()))
+                .forEach(statement ->
+                        cancel.accept(statement, new StatementWait.CancelReason.Deadlock(deadlock.cycle()))));
     }
 
-    private List<WaitsRequest.Wait> edges(List<LockWaitWatchdog.SlowStatement> slow, List<LockInspector.Wait> observed) {
+    private List<WaitsRequest.Wait> edges(
+            List<LockWaitWatchdog.SlowStatement> slow, List<LockInspector.Wait> observed) {
         Set<Integer> blockedBySessions =
                 observed.stream().map(LockInspector.Wait::backend).collect(Collectors.toCollection(HashSet::new));
-        observed.stream().filter(wait -> wait.holder() != null).forEach(wait -> blockedBySessions.remove(wait.backend()));
+        observed.stream()
+                .filter(wait -> wait.holder() != null)
+                .forEach(wait -> blockedBySessions.remove(wait.backend()));
         Map<Integer, List<Integer>> sessions =
                 blockedBySessions.isEmpty() ? Map.of() : locks.blockingSessions(blockedBySessions);
         List<WaitsRequest.Wait> edges = new ArrayList<>();
@@ -75,7 +81,8 @@ final class WaitReports {
             }
             observed.stream()
                     .filter(wait -> wait.backend() == statement.branch().backend())
-                    .forEach(wait -> holders(wait, sessions).forEach(holder -> edges.add(edge(statement, wait, holder))));
+                    .forEach(wait ->
+                            holders(wait, sessions).forEach(holder -> edges.add(edge(statement, wait, holder))));
         }
         return edges;
     }
@@ -91,7 +98,8 @@ final class WaitReports {
                         .map(pid -> new Holder(null, null, null, database.serverProcessKey(), pid));
     }
 
-    private static WaitsRequest.Wait edge(LockWaitWatchdog.SlowStatement statement, LockInspector.Wait wait, Holder holder) {
+    private static WaitsRequest.Wait edge(
+            LockWaitWatchdog.SlowStatement statement, LockInspector.Wait wait, Holder holder) {
         BranchKey key = statement.branch().key();
         String tables = wait.tables();
         return new WaitsRequest.Wait(

@@ -1,0 +1,386 @@
+package dev.concordat.participant.internal.branch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the branch registry's rules that {@link BranchRegistryTest} does not cover: failed calls, possibly prepared
+ * branches, and limits.
+ */
+class BranchRegistryRulesTest {
+
+    private static final ParticipantName BANK = new ParticipantName("bank");
+    private static final ParticipantName LEDGER = new ParticipantName("ledger");
+    private static final BranchesHeader PREPARED = header("1", Vote.PREPARED);
+
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
+    private final BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
+
+    private static BranchesHeader header(String branch, Vote vote) {
+        return new BranchesHeader(List.of(new Entry(new BranchId(branch), LEDGER, vote)));
+    }
+
+    private static BranchRequest named(String branch, String participant) {
+        return new BranchRequest(branch, participant, null, null);
+    }
+
+    @Nested
+    class FailedCall {
+
+        @Test
+        void cannotReportBranchesOfOtherCalls() {
+            BranchId call = registry.openCall();
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> registry.recordErrorResponse(call, header("2", Vote.PREPARED)));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> registry.recordErrorResponse(call, header("11", Vote.PREPARED)));
+            assertThat(registry.isOpenCall(call)).isTrue();
+        }
+
+        @Test
+        void endsExactlyOnce() {
+            BranchId call = registry.openCall();
+            registry.recordErrorResponse(call, new BranchesHeader(List.of()));
+
+            assertThat(registry.isOpenCall(call)).isFalse();
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> registry.recordErrorResponse(call, new BranchesHeader(List.of())));
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+        }
+
+        @Test
+        void needsNoAbortIfItOnlyRead() {
+            registry.recordErrorResponse(registry.openCall(), header("1", Vote.READ_ONLY));
+
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+        }
+    }
+
+    @Nested
+    class CallerReport {
+
+        @Test
+        void openLocalTransactionIsNotAnOpenCall() {
+            BranchId local = registry.openLocal();
+            BranchId call = registry.openCall();
+
+            assertThat(registry.isOpenCall(local)).isFalse();
+            assertThat(registry.isOpenCall(call)).isTrue();
+            assertThat(registry.isOpenCall(new BranchId("9"))).isFalse();
+        }
+
+        @Test
+        void registryWithAnOpenCallIsNotEmpty() {
+            assertThat(registry.isEmpty()).isTrue();
+            BranchId call = registry.openCall();
+            assertThat(registry.isEmpty()).isFalse();
+            assertThat(call).hasToString("1");
+        }
+
+        @Test
+        void sealedRegistryAcceptsNothingMore() {
+            assertThat(registry.isSealed()).isFalse();
+            registry.seal();
+            assertThat(registry.isSealed()).isTrue();
+            registry.recordRollback(new BranchId("1"));
+            assertThat(registry.isEmpty()).isTrue();
+        }
+
+        @Test
+        void registryOfACallKnowsItsOwnBranch() {
+            assertThat(BranchRegistry.ofCall(new BranchId("4"), BANK).ownBranch())
+                    .contains(new BranchId("4"));
+            assertThat(registry.ownBranch()).isEmpty();
+        }
+
+        @Test
+        void registryListsOnlyLocallyPreparedBranches() {
+            BranchId prepared = registry.openLocal();
+            registry.recordVote(prepared, Vote.PREPARED);
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+            registry.recordResponse(registry.openCall(), header("3", Vote.PREPARED));
+
+            assertThat(registry.preparedBranches()).containsExactly(prepared);
+        }
+    }
+
+    @Nested
+    class Aborts {
+
+        private CompletionIntent.Abort abort(BranchRegistry of) {
+            of.setRollbackOnly("why", "because");
+            return (CompletionIntent.Abort) of.completionIntent();
+        }
+
+        @Test
+        void isNotSentIfNothingMayBePrepared() {
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+            registry.recordRollback(registry.openLocal());
+            registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
+
+            assertThat(abort(registry).requestRequired()).isFalse();
+            assertThat(registry.branchesToAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
+        }
+
+        @Test
+        void isSentAfterALostCallToAnUnknownParticipant() {
+            tolerant.recordLostCall(tolerant.openCall(), null, "no answer");
+
+            assertThat(abort(tolerant))
+                    .isEqualTo(new CompletionIntent.Abort(new AbortCause("why", "because"), List.of(), true));
+        }
+
+        @Test
+        void isSentForAPreparedBranch() {
+            registry.recordResponse(registry.openCall(), PREPARED);
+
+            assertThat(abort(registry).requestRequired()).isTrue();
+        }
+
+        @Test
+        void isSentForAFailedCallThatHadPrepared() {
+            registry.recordErrorResponse(registry.openCall(), PREPARED);
+
+            assertThat(abort(registry))
+                    .isEqualTo(new CompletionIntent.Abort(
+                            new AbortCause("why", "because"), List.of(named("1", "ledger")), true));
+        }
+
+        @Test
+        void listsARefusedBranchBecauseItMayBePrepared() {
+            registry.recordVote(registry.openLocal(), Vote.REFUSED);
+
+            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+                assertThat(abort.requestRequired()).isTrue();
+                assertThat(abort.branches()).containsExactly(named("1", "bank"));
+            });
+        }
+
+        @Test
+        void listsAnOpenLocalTransaction() {
+            registry.openLocal();
+
+            assertThat(abort(registry).branches()).containsExactly(named("1", "bank"));
+        }
+
+        @Test
+        void keepsTheFirstReason() {
+            registry.setRollbackOnly("first", "a");
+            registry.setRollbackOnly("second", "b");
+
+            assertThat(registry.rollbackOnly()).contains(new AbortCause("first", "a"));
+        }
+    }
+
+    @Nested
+    class RetriedWork {
+
+        private final LocalWork work = new LocalWork("Notes.write", false);
+
+        @Test
+        void refusedAttemptStillNeedsAnAbort() {
+            registry.recordVote(registry.openLocal(), Vote.REFUSED, work, "full");
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
+
+            assertThat(registry.completionIntent())
+                    .isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank"))));
+        }
+
+        @Test
+        void rolledBackAttemptLeavesNothing() {
+            registry.recordRollback(registry.openLocal(), work);
+            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
+
+            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+        }
+    }
+
+    @Test
+    void readOnlyBranchMayEndAfterTheRegistryIsSealed() {
+        BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
+        BranchId read = registry.openLocal();
+        registry.seal();
+
+        registry.recordReadOnlyClose(read);
+
+        assertThat(registry.rollbackOnly().map(AbortCause::reason)).contains("still-open");
+    }
+
+    @Nested
+    class Reports {
+
+        @Test
+        void failureReportListsOnlyPossiblyPreparedBranches() {
+            BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+            call.recordVote(call.openLocal(), Vote.READ_ONLY);
+            call.recordResponse(call.openCall(), header("4.1", Vote.READ_ONLY));
+            call.recordResponse(call.openCall(), header("4.2", Vote.PREPARED));
+            call.recordLostCall(call.openCall(), null, "no answer");
+            call.recordLostCall(call.openCall(), LEDGER, "no answer");
+            call.recordErrorResponse(call.openCall(), header("4.5", Vote.PREPARED));
+
+            assertThat(call.reportFailure(List.of()).branches())
+                    .containsExactly(
+                            new Entry(new BranchId("4.2"), LEDGER, Vote.REFUSED),
+                            new Entry(new BranchId("4.4"), LEDGER, Vote.REFUSED),
+                            new Entry(new BranchId("4.5"), LEDGER, Vote.REFUSED));
+        }
+
+        @Test
+        void reportingSealsTheRegistry() {
+            BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+            call.reportFailure(List.of());
+
+            assertThat(call.isSealed()).isTrue();
+        }
+
+        @Test
+        void refusalReportIncludesTheCauseAndTheNote() {
+            BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+            call.recordProblem("the disk is slow");
+            call.recordVote(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
+
+            assertThat(call.report().branches())
+                    .containsExactly(Entry.refused(new BranchId("4"), BANK, "its time was up (the disk is slow)"));
+        }
+    }
+
+    @Nested
+    class LimitChecks {
+
+        private void fill(BranchRegistry of) {
+            for (int i = 0; i < Limits.MAX_BRANCHES; i++) {
+                of.recordVote(of.openLocal(), Vote.PREPARED);
+            }
+        }
+
+        @Test
+        void commitAcceptsTheMaximumNumberOfBranches() {
+            fill(registry);
+
+            assertThat(registry.completionIntent())
+                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
+                            .hasSize(Limits.MAX_BRANCHES));
+        }
+
+        @Test
+        void heldBranchesCountTowardTheLimit() {
+            BranchId call = registry.openCall();
+            registry.recordResponse(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
+            fill(registry);
+
+            assertThatIllegalStateException().isThrownBy(registry::openLocal).withMessageContaining("64 branches");
+        }
+
+        private void read(BranchRegistry of, int times) {
+            for (int i = 0; i < times; i++) {
+                BranchId call = of.openCall();
+                of.recordResponse(call, header(call.value(), Vote.READ_ONLY));
+            }
+        }
+
+        @Test
+        void readOnlyBranchesDoNotCountAndAreDroppedFromFullLists() {
+            read(registry, 70);
+            fill(registry);
+            read(registry, 70);
+
+            assertThat(registry.completionIntent())
+                    .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
+                            .hasSize(Limits.MAX_BRANCHES)
+                            .allMatch(branch -> "prepared".equals(branch.vote()))
+                            .isEqualTo(registry.branchesToAbort()));
+        }
+
+        @Test
+        void concurrentCallsDoNotCountBeforeTheyVote() {
+            List<BranchId> calls =
+                    Stream.generate(registry::openCall).limit(100).toList();
+            calls.forEach(call -> registry.recordResponse(call, header(call.value(), Vote.READ_ONLY)));
+
+            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
+        }
+
+        @Test
+        void responseListsEveryPreparedBranchButOnlyAFewReadOnlyOnes() {
+            BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+            read(call, 200);
+            call.recordVote(call.openLocal(), Vote.PREPARED);
+
+            assertThat(call.report().branches())
+                    .hasSizeLessThan(10)
+                    .contains(new Entry(new BranchId("4"), BANK, Vote.PREPARED));
+        }
+
+        @Test
+        void callDepthLimitIsNamedAndFailsTheTransaction() {
+            BranchRegistry deep = BranchRegistry.ofCall(new BranchId("1" + ".1".repeat(15)), BANK);
+            deep.recordVote(deep.openLocal(), Vote.PREPARED);
+
+            assertThatIllegalStateException()
+                    .isThrownBy(deep::openCall)
+                    .withMessageContainingAll("call depth", "16 levels");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> deep.openLocalIn("da"))
+                    .withMessageContaining("call depth");
+            assertThat(deep.globalAbortCause()).map(AbortCause::reason).contains("too-large");
+        }
+
+        @Test
+        void operationLimitIsNamedAndFailsTheTransaction() {
+            for (int i = 0; i < ExceededLimit.MAX_OPERATIONS; i++) {
+                registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
+            }
+
+            assertThatIllegalStateException().isThrownBy(registry::openCall).withMessageContaining("10000 calls");
+            assertThat(registry.globalAbortCause()).isPresent();
+        }
+
+        @Test
+        void workInAHeldTransactionIsNotASeparateBranch() {
+            BranchId first = registry.openLocal();
+            registry.recordJoin(first, first, "i-1", LocalWork.UNKNOWN);
+            for (int i = 0; i < 2 * Limits.MAX_BRANCHES; i++) {
+                registry.recordJoin(registry.openLocal(), first, "i-1", LocalWork.UNKNOWN);
+                registry.recordResponse(
+                        registry.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
+            }
+
+            assertThat(registry.isSealed()).isFalse();
+            assertThat(registry.openLocal()).isNotNull();
+        }
+
+        @Test
+        void callThatExceedsTheBranchLimitCausesAnAbort() {
+            for (int i = 1; i < Limits.MAX_BRANCHES; i++) {
+                registry.recordVote(registry.openLocal(), Vote.PREPARED);
+            }
+            BranchId call = registry.openCall();
+            List<Entry> two = new ArrayList<>();
+            two.add(new Entry(call, LEDGER, Vote.PREPARED));
+            two.add(new Entry(call.child(1), LEDGER, Vote.PREPARED));
+            registry.recordResponse(call, new BranchesHeader(two));
+
+            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+                assertThat(abort.cause().reason()).isEqualTo("too-large");
+                assertThat(abort.branches()).hasSize(Limits.MAX_BRANCHES);
+                assertThat(abort.requestRequired()).isTrue();
+            });
+        }
+    }
+}

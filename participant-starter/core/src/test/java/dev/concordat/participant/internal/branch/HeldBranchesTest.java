@@ -1,0 +1,163 @@
+package dev.concordat.participant.internal.branch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the branch registry of a caller or participant tracks held branches. */
+class HeldBranchesTest {
+
+    private static final ParticipantName BANK = new ParticipantName("bank");
+    private static final ParticipantName LEDGER = new ParticipantName("ledger");
+
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
+
+    private static BranchesHeader held(String branch, String instance) {
+        return new BranchesHeader(List.of(Entry.held(new BranchId(branch), LEDGER, instance)));
+    }
+
+    private static BranchRequest request(String branch, String participant, String instance) {
+        return new BranchRequest(branch, participant, null, null, instance);
+    }
+
+    private AbortCause cause() {
+        return registry.rollbackOnly().orElseThrow();
+    }
+
+    @Test
+    void heldBranchIsListedOnceInTheCommitWithoutAVote() {
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+
+        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Commit(List.of(request("1", "ledger", "i-1"))));
+    }
+
+    @Test
+    void sameBranchHeldByTwoInstancesForcesAnAbort() {
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordResponse(registry.openCall(), held("1", "i-2"));
+
+        assertThat(cause().reason()).isEqualTo("held-twice");
+        assertThat(cause().detail()).contains("i-1").contains("i-2");
+    }
+
+    @Test
+    void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+
+        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.NothingToCommit(List.of(request("1", "ledger", "i-1"))));
+    }
+
+    @Test
+    void heldBranchWithFailedWorkForcesAnAbortInEitherOrder() {
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+        assertThat(cause().reason()).isEqualTo("held-with-failed-work");
+
+        BranchRegistry other = BranchRegistry.ofInitiator(BANK, false);
+        other.recordErrorResponse(other.openCall(), held("1", "i-1"));
+        other.recordResponse(other.openCall(), held("1", "i-1"));
+        assertThat(other.rollbackOnly().orElseThrow().reason()).isEqualTo("held-with-failed-work");
+        assertThat(other.branchesToAbort()).containsExactly(request("1", "ledger", "i-1"));
+    }
+
+    @Test
+    void lostCallToAHoldingParticipantForcesAnAbort() {
+        BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
+        tolerant.recordResponse(tolerant.openCall(), held("1", "i-1"));
+        tolerant.recordLostCall(tolerant.openCall(), LEDGER, "no answer");
+
+        assertThat(tolerant.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+            assertThat(abort.cause().reason()).isEqualTo("lost-call");
+            assertThat(abort.requestRequired()).isTrue();
+        });
+    }
+
+    @Test
+    void abortIsSentForAHeldBranch() {
+        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.setRollbackOnly("why", "because");
+
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Abort(
+                        new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
+    }
+
+    @Test
+    void abortIsSentForALeftOutHeldBranch() {
+        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+        registry.setRollbackOnly("why", "because");
+
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Abort(
+                        new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
+    }
+
+    @Test
+    void locallyHeldBranchIsReportedOnSuccessButNotOnError() {
+        BranchRegistry good = BranchRegistry.ofCall(new BranchId("4"), BANK);
+        good.recordJoin(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        good.recordResponse(good.openCall(), held("4.1", "i-2"));
+        assertThat(good.report().branches())
+                .containsExactly(
+                        Entry.held(new BranchId("4"), BANK, "i-1"), Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
+
+        BranchRegistry bad = BranchRegistry.ofCall(new BranchId("4"), BANK);
+        bad.recordJoin(bad.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        bad.recordResponse(bad.openCall(), held("4.1", "i-2"));
+        assertThat(bad.reportFailure(List.of()).branches())
+                .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
+    }
+
+    @Test
+    void leftOutHeldBranchIsAlsoReportedOnError() {
+        BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
+        call.recordErrorResponse(call.openCall(), held("4.1", "i-2"));
+
+        assertThat(call.reportFailure(List.of()).branches())
+                .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
+    }
+
+    @Test
+    void branchHeldLocallyAndByAnotherInstanceForcesAnAbort() {
+        BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), LEDGER);
+        call.recordResponse(call.openCall(), held("4", "i-2"));
+        call.recordJoin(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+
+        assertThat(call.rollbackOnly().orElseThrow().reason()).isEqualTo("held-twice");
+    }
+
+    @Test
+    void joiningAHeldBranchSupersedesAnEarlierAttempt() {
+        LocalWork work = new LocalWork("Notes.write", false);
+        registry.recordRollback(registry.openLocal(), work);
+        BranchId second = registry.openLocal();
+
+        registry.recordJoin(second, second, "i-1", work);
+
+        assertThat(registry.completionIntent())
+                .isEqualTo(new CompletionIntent.Commit(List.of(request("2", "bank", "i-1"))));
+    }
+
+    @Test
+    void joiningAHeldBranchEndsTheLocalTransaction() {
+        BranchId local = registry.openLocal();
+        registry.recordJoin(local, local, "i-1", LocalWork.UNKNOWN);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> registry.recordVote(local, Vote.PREPARED))
+                .withMessageContaining("a second time");
+    }
+}

@@ -1,0 +1,108 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
+import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.participant.internal.web.HolderLocator.Holder;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests locating the instance that holds a transaction. Database sessions name the instance, and the coordinators know
+ * its URL.
+ */
+class JdbcHolderLocatorTest {
+
+    private static final TransactionId ID = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
+    private static final ParticipantName BANK = new ParticipantName("bank");
+
+    private final JdbcResource resource = mock();
+    private final HeldTransactions held = mock();
+    private final DataSourceRegistry dataSources = mock();
+    private final CoordinatorClient coordinators = mock();
+    private final JdbcHolderLocator holders = holders(PrepareMode.ON_REQUEST);
+
+    JdbcHolderLocatorTest() {
+        ParticipatingDatabase database = mock();
+        when(database.resource()).thenReturn(resource);
+        when(resource.held()).thenReturn(held);
+        when(resource.findRemoteHolder(ID)).thenReturn(Optional.of("i-2"));
+        when(dataSources.entries())
+                .thenReturn(List.of(new DatabaseEntry(mock(), database, mock(DatabaseChecker.class))));
+    }
+
+    private JdbcHolderLocator holders(PrepareMode prepare) {
+        return new JdbcHolderLocator(BANK, prepare, () -> dataSources, () -> coordinators);
+    }
+
+    private void givenRegistered(String instance, String url) {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put("i-3", "http://other");
+        all.put(instance, url);
+        when(coordinators.instances(any(), any())).thenReturn(all);
+    }
+
+    @Test
+    void instanceUrlIsTheCallbackUrlWithoutItsPath() {
+        givenRegistered("i-2", "http://bank-2:8080/concordat");
+        assertThat(holders.findRemoteHolder(ID)).contains(new Holder("i-2", URI.create("http://bank-2:8080")));
+    }
+
+    @Test
+    void urlOfAnotherFormIsUsedUnchanged() {
+        givenRegistered("i-2", "http://bank-2:8080/elsewhere");
+        assertThat(holders.findRemoteHolder(ID))
+                .contains(new Holder("i-2", URI.create("http://bank-2:8080/elsewhere")));
+    }
+
+    @Test
+    void unknownInstanceOrMalformedUrlYieldsNoUrl() {
+        assertThat(holders.findRemoteHolder(ID)).contains(new Holder("i-2", null));
+        givenRegistered("i-2", "no address");
+        assertThat(holders.findRemoteHolder(ID)).contains(new Holder("i-2", null));
+    }
+
+    @Test
+    void triesTheLastWorkingUrlOfAnInstanceFirst() {
+        Holder reached = new Holder("i-2", URI.create("http://bank-2"));
+
+        holders.markReachable(reached);
+
+        givenRegistered("i-2", "http://moved");
+        assertThat(holders.findRemoteHolder(ID)).contains(reached);
+    }
+
+    @Test
+    void transactionWithoutAMarkedSessionHasNoHolder() {
+        when(resource.findRemoteHolder(ID)).thenReturn(Optional.empty());
+
+        assertThat(holders.findRemoteHolder(ID)).isEmpty();
+    }
+
+    @Test
+    void transactionHeldInAnyOwnDatabaseIsLocal() {
+        assertThat(holders.isHeldLocally(ID)).isFalse();
+        when(held.holds(ID)).thenReturn(true);
+        assertThat(holders.isHeldLocally(ID)).isTrue();
+    }
+
+    @Test
+    void onlyOnRequestModeHoldsWithoutTheCallersRequest() {
+        assertThat(holders.mayHold()).isTrue();
+        assertThat(holders(PrepareMode.ON_RETURN).mayHold()).isFalse();
+    }
+}

@@ -1,0 +1,224 @@
+package dev.concordat.participant.internal.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** Tests the content of a response's branches header. */
+class BranchesHeaderBuilderTest {
+
+    private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
+    private final BranchScope scope = new BranchScope(
+            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+            registry,
+            Duration.ofMillis(300),
+            System::nanoTime);
+    private final List<String> withdrawn = new ArrayList<>();
+    private Set<String> gone = Set.of();
+    private final BranchesHeaderBuilder response = builder(false);
+    private final List<HeldEnlistment.Outcome> ends = new ArrayList<>();
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    BranchesHeaderBuilderTest() {
+        log.start();
+        ((Logger) LoggerFactory.getLogger(BranchesHeaderBuilder.class)).addAppender(log);
+        scope.addEnlistment(new HeldEnlistment() {
+            @Override
+            public VoteResult vote() {
+                throw new IllegalStateException("nobody asks");
+            }
+
+            @Override
+            public void end(Outcome outcome) {
+                assertThat(registry.isSealed())
+                        .as("nothing joins what has ended")
+                        .isTrue();
+                ends.add(outcome);
+            }
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        ((Logger) LoggerFactory.getLogger(BranchesHeaderBuilder.class)).detachAppender(log);
+    }
+
+    private BranchesHeaderBuilder builder(boolean redirectsReported) {
+        return new BranchesHeaderBuilder(
+                scope,
+                branches -> {
+                    branches.forEach(branch -> withdrawn.add(branch.branch().value()));
+                    return branches.stream()
+                            .filter(branch -> gone.contains(branch.branch().value()))
+                            .collect(Collectors.<BranchKey>toSet());
+                },
+                redirectsReported);
+    }
+
+    private void prepare() {
+        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+    }
+
+    private static List<String> votes(BranchesHeader header) {
+        return header.branches().stream()
+                .map(entry -> entry.branch() + " " + entry.vote())
+                .toList();
+    }
+
+    private void submitTask() {
+        BranchScope.Binding binding = scope.bind();
+        ContextSnapshot.capture();
+        binding.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 304, 399})
+    void successReportsTheVotesAndKeepsHeldBranches(int status) {
+        prepare();
+
+        assertThat(votes(response.header(false, status, null))).containsExactly("1 PREPARED");
+        assertThat(ends).containsExactly(HeldEnlistment.Outcome.KEPT);
+        assertThat(withdrawn).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 500})
+    void anErrorLeavesNothingBehind(int status) {
+        prepare();
+        prepare();
+        gone = Set.of("1", "1.1");
+
+        assertThat(votes(response.header(false, status, null))).isEmpty();
+        assertThat(withdrawn).containsExactly("1", "1.1");
+        assertThat(ends).containsExactly(HeldEnlistment.Outcome.UNDONE);
+        assertThat(log.list).isEmpty();
+    }
+
+    @Test
+    void branchThatAnErrorCouldNotRollBackIsNeverListedAsPrepared() {
+        prepare();
+        prepare();
+        gone = Set.of("1");
+
+        assertThat(votes(response.header(true, 200, null))).containsExactly("1.1 REFUSED");
+        assertThat(log.list)
+                .singleElement()
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .asString()
+                .endsWith("branches=[1.1]");
+    }
+
+    @Test
+    void withdrawsNothingIfNothingIsPrepared() {
+        assertThat(votes(response.header(true, 500, null))).isEmpty();
+        assertThat(withdrawn).isEmpty();
+    }
+
+    @Test
+    void heldWorkIsFullyUndoneIfTheTransactionIsRollbackOnly() {
+        prepare();
+        registry.setRollbackOnly("requested", "no room");
+
+        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
+        assertThat(ends).containsExactly(HeldEnlistment.Outcome.ABORTED);
+    }
+
+    @Test
+    void headerIsComputedOnce() {
+        prepare();
+        BranchesHeader first = response.header(false, 200, null);
+
+        assertThat(response.header(true, 500, null)).isSameAs(first);
+        assertThat(withdrawn).isEmpty();
+    }
+
+    @Test
+    void refusalForRolledBackWorkIncludesTheFailure() {
+        BranchId local = registry.openLocal();
+        registry.recordRollback(local, new LocalWork("Accounts.debit", false));
+
+        assertThat(response.header(false, 200, "java.lang.IllegalStateException: no money")
+                        .format())
+                .contains("no money");
+    }
+
+    @Test
+    void awaitsWorkOnOtherThreadsBeforeReportingVotes() {
+        submitTask();
+
+        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
+        assertThat(registry.rollbackOnly()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
+                .isEqualTo("unfinished-work"));
+    }
+
+    @Test
+    void redirectThatCouldLoseVotesIsNotAllowed() {
+        prepare();
+
+        assertThat(response.mustNotRedirect(200)).isFalse();
+        assertThat(builder(true).mustNotRedirect(302)).isFalse();
+        assertThat(response.mustNotRedirect(302)).isTrue();
+    }
+
+    @Test
+    void aRedirectThatLosesNothingMayBeSent() {
+        registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+
+        assertThat(response.mustNotRedirect(302)).isFalse();
+    }
+
+    @Test
+    void redirectAfterTheVotesAreReportedLosesNothing() {
+        prepare();
+        response.header(false, 200, null);
+
+        assertThat(response.mustNotRedirect(302)).isFalse();
+    }
+
+    @Test
+    void awaitsWorkOnOtherThreadsBeforeARedirect() {
+        submitTask();
+
+        assertThat(response.mustNotRedirect(302)).isTrue();
+        assertThat(registry.rollbackOnly()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
+                .isEqualTo("unfinished-work"));
+    }
+
+    @Test
+    void untrackedAsyncWorkCannotBeCommitted() {
+        response.markAsync();
+
+        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
+    }
+
+    @Test
+    void trackedAsyncWorkCanBeCommitted() {
+        response.markAsync();
+        response.markContextPropagated();
+
+        assertThat(votes(response.header(false, 200, null))).isEmpty();
+    }
+}

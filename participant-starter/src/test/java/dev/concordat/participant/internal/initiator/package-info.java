@@ -1,5 +1,0 @@
-/** Tests of how a global transaction begins and ends. */
-@NullMarked
-package dev.concordat.participant.internal.initiator;
-
-import org.jspecify.annotations.NullMarked;
