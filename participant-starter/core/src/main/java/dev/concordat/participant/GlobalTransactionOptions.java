@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param prepare when participants prepare
  * @param locks the names of the locks to acquire before the work runs
  * @param lockWait the longest wait for them, or null for {@code concordat.locks.max-wait}
+ * @param awaitCompletion the longest wait after the decision until all databases show the commit, or null for {@code
+ *     concordat.await-completion}
+ * @param snapshot the participants to read from one consistent snapshot; empty for a transaction that may write
+ * @param idempotencyKey the key of which at most one transaction commits, or null
  */
 public record GlobalTransactionOptions(
         @Nullable String name,
@@ -26,7 +31,10 @@ public record GlobalTransactionOptions(
         boolean tolerateLostCalls,
         Prepare prepare,
         List<String> locks,
-        @Nullable Duration lockWait) {
+        @Nullable Duration lockWait,
+        @Nullable Duration awaitCompletion,
+        List<String> snapshot,
+        @Nullable String idempotencyKey) {
 
     /** The default options. */
     public static final GlobalTransactionOptions DEFAULTS =
@@ -55,7 +63,38 @@ public record GlobalTransactionOptions(
         this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, List.of(), null);
     }
 
+    /** Creates options with the default wait for completion, and without a snapshot or an idempotency key. */
+    public GlobalTransactionOptions(
+            @Nullable String name,
+            @Nullable Duration timeout,
+            Propagation propagation,
+            List<Class<? extends Throwable>> rollbackFor,
+            List<Class<? extends Throwable>> noRollbackFor,
+            boolean tolerateLostCalls,
+            Prepare prepare,
+            List<String> locks,
+            @Nullable Duration lockWait) {
+        this(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                null,
+                List.of(),
+                null);
+    }
+
     public GlobalTransactionOptions {
+        if (awaitCompletion != null && awaitCompletion.isNegative()) {
+            throw new IllegalArgumentException(
+                    "awaitCompletion must not be negative; use 0s to return at the decision");
+        }
+        snapshot = List.copyOf(snapshot);
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
@@ -70,25 +109,69 @@ public record GlobalTransactionOptions(
     /** Returns a copy with the given name. */
     public GlobalTransactionOptions withName(String newName) {
         return new GlobalTransactionOptions(
-                newName, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+                newName,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
     }
 
     /** Returns a copy with the given timeout. */
     public GlobalTransactionOptions withTimeout(Duration newTimeout) {
         return new GlobalTransactionOptions(
-                name, newTimeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+                name,
+                newTimeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
     }
 
     /** Returns a copy with the given propagation mode. */
     public GlobalTransactionOptions withPropagation(Propagation newPropagation) {
         return new GlobalTransactionOptions(
-                name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
+                name,
+                timeout,
+                newPropagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
     }
 
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
         return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, newPrepare, locks, lockWait);
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                newPrepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
@@ -102,13 +185,81 @@ public record GlobalTransactionOptions(
                 tolerateLostCalls,
                 prepare,
                 List.of(names),
-                lockWait);
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
     public GlobalTransactionOptions withLockWait(Duration newLockWait) {
         return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, newLockWait);
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                newLockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey);
+    }
+
+    /** Returns a copy with the given longest wait for all databases to show the commit; zero returns at the decision. */
+    public GlobalTransactionOptions withAwaitCompletion(Duration newAwaitCompletion) {
+        return new GlobalTransactionOptions(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                newAwaitCompletion,
+                snapshot,
+                idempotencyKey);
+    }
+
+    /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
+    public GlobalTransactionOptions withSnapshot(String... participants) {
+        if (participants.length == 0) {
+            throw new IllegalArgumentException("a snapshot needs the name of at least one participant");
+        }
+        return new GlobalTransactionOptions(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                List.of(participants),
+                idempotencyKey);
+    }
+
+    /** Returns a copy with the given idempotency key. It is a value, not an expression. */
+    public GlobalTransactionOptions withIdempotencyKey(String key) {
+        return new GlobalTransactionOptions(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                Objects.requireNonNull(key, "the idempotency key must not be null"));
     }
 
     /**

@@ -64,4 +64,23 @@ public @interface GlobalTransactional {
      * is thrown. Defaults to {@code concordat.locks.max-wait}.
      */
     String lockWait() default "";
+
+    /**
+     * The longest wait after the decision until all databases show the commit, as {@code 1s} or {@code PT1S}. Defaults
+     * to {@code concordat.await-completion}. With {@code 0s} the method returns at the decision, so a read-modify-write
+     * right after it can lose an update. Ignored if the method joins an existing transaction.
+     */
+    String awaitCompletion() default "";
+
+    /**
+     * The participants whose databases the method reads from one consistent snapshot, which shows each global
+     * transaction entirely or not at all. Such a method cannot write.
+     */
+    String[] snapshot() default {};
+
+    /**
+     * The idempotency key, as a SpEL expression over the method's parameters, such as {@code "#request.id"}. Of all
+     * calls with one key at most one commits, and a repeated call returns the result of that one.
+     */
+    String idempotencyKey() default "";
 }

@@ -67,17 +67,23 @@ final class GlobalTransactionalSource {
     }
 
     private static GlobalTransactionOptions options(GlobalTransactional annotation, Method method, Class<?> type) {
-        Duration timeout = annotation.timeout().isEmpty() ? null : DurationStyle.detectAndParse(annotation.timeout());
         String name = annotation.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : annotation.name();
         return new GlobalTransactionOptions(
                 name,
-                timeout,
+                duration(annotation.timeout()),
                 annotation.propagation(),
                 List.of(annotation.rollbackFor()),
                 List.of(annotation.noRollbackFor()),
                 annotation.tolerateLostCalls(),
                 annotation.prepare(),
                 List.of(),
-                annotation.lockWait().isEmpty() ? null : DurationStyle.detectAndParse(annotation.lockWait()));
+                duration(annotation.lockWait()),
+                duration(annotation.awaitCompletion()),
+                List.of(annotation.snapshot()),
+                null);
+    }
+
+    private static @Nullable Duration duration(String attribute) {
+        return attribute.isEmpty() ? null : DurationStyle.detectAndParse(attribute);
     }
 }
