@@ -1,0 +1,19 @@
+package dev.concordat.protocol;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Wire record: the response to a {@link CutRequest}.
+ *
+ * @param cut identifies this reader's use of the snapshots; readers that share snapshots get different ids
+ * @param participants all that are in the cut, including those without a database
+ * @param timeout how long the snapshots stay open, which may be less than requested
+ */
+public record CutView(String cut, List<String> participants, List<DatabaseSnapshot> snapshots, Duration timeout) {
+
+    public CutView {
+        participants = List.copyOf(participants);
+        snapshots = List.copyOf(snapshots);
+    }
+}
