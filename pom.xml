@@ -582,6 +582,23 @@
       </properties>
       <build>
         <defaultGoal>verify</defaultGoal>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <!-- Fewer garbage collections and page faults. Only Linux has the last option. -->
+                <compilerArgs combine.children="append">
+                  <arg>-J-Xms768m</arg>
+                  <arg>-J-XX:MetaspaceSize=128m</arg>
+                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                  <arg>-J-XX:+UseTransparentHugePages</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts, without the static checks. -->

@@ -13,8 +13,8 @@
 
   <properties>
     <demo.exit>false</demo.exit>
-    <demo.transfers>1000</demo.transfers>
-    <demo.clients>16</demo.clients>
+    <demo.transfers>200</demo.transfers>
+    <demo.clients>8</demo.clients>
     <demo.coordinator-port>8700</demo.coordinator-port>
     <demo.raft-port>8801</demo.raft-port>
     <demo.transfer-port>8710</demo.transfer-port>

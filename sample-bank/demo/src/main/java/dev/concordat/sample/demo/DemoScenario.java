@@ -43,10 +43,9 @@ final class DemoScenario {
                 task -> Thread.ofPlatform().name("load").start(task));
         ProgressLine progress = new ProgressLine(terminal, load.counts(), settings.transfers());
         progress.start();
-        CompletableFuture<Void> leaderRestart = after(0.1, clients, this::killLeader);
-        // Wait for the leader's restart first: two concurrent restarts would compete for the CPU and both look slow.
-        after(0.4, clients, () -> leaderRestart).join();
-        CompletableFuture<Void> bankRestart = after(0.4, clients, this::killBank);
+        CompletableFuture<Void> leaderRestart = after(0.2, clients, this::killLeader);
+        // Does not wait for the leader's restart, which can outlast the load.
+        CompletableFuture<Void> bankRestart = after(0.5, clients, this::killBank);
         CompletableFuture.allOf(clients, leaderRestart, bankRestart).join();
         progress.stop();
         terminal.line("all settled in " + watch.lap());

@@ -41,8 +41,8 @@ record DemoSettings(
                 Path.of(System.getProperty("demo.repository", ".")),
                 Path.of(System.getProperty("demo.logs", "target/demo-logs")),
                 ports,
-                number("transfers", 1000),
-                number("clients", 16),
+                number("transfers", 200),
+                number("clients", 8),
                 servicesOnMariaDb(),
                 !System.getProperty("demo.exit", "false").equals("false"));
     }
