@@ -11,12 +11,14 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.cluster.RegisteredClusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
+import dev.concordat.participant.internal.incoming.HolderLocator;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.web.BranchContextFilter;
-import dev.concordat.participant.internal.web.HolderLocator;
-import dev.concordat.participant.internal.web.Withdrawal;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchId;
@@ -186,13 +188,14 @@ class SeveralClustersTest {
                         .withCluster(cluster)
                         .format());
         MockHttpServletResponse response = new MockHttpServletResponse();
-        new BranchContextFilter(
+        new BranchContextFilter(new IncomingCalls(
                         SHOP,
                         context.getBean(Clusters.class),
                         scope -> null,
                         Withdrawal.NONE,
+                        TransactionLocks.UNAVAILABLE,
                         "i-1",
-                        HolderLocator.NONE)
+                        HolderLocator.NONE))
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

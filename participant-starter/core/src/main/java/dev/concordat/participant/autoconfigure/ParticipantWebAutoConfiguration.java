@@ -2,9 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.context.TransactionLocks;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.resource.PhaseTwo;
@@ -18,9 +16,6 @@ import dev.concordat.participant.internal.web.RefusalFilter;
 import dev.concordat.participant.internal.web.RefusalResolver;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
-import java.util.Set;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -31,11 +26,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /** Auto-configures the filters and the callback servlet of a servlet application. */
+@Import(IncomingCallsConfiguration.class)
 @AutoConfiguration(after = {ParticipantAutoConfiguration.class, ResourceAutoConfiguration.class})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -51,36 +48,11 @@ class ParticipantWebAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "concordatBranchContextFilter")
     FilterRegistrationBean<? extends Filter> concordatBranchContextFilter(
-            Identity identity,
-            ConcordatProperties properties,
-            ObjectProvider<DataSourceRegistry> dataSources,
-            Clusters clusters,
-            ObjectProvider<PhaseTwo> phaseTwo,
-            TransactionLocks locks) {
+            Identity identity, ObjectProvider<IncomingCalls> calls) {
         if (identity.missingSetting() != null) {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
-        // Cached, because a bean lookup per request costs as much as the rest of the filter.
-        Supplier<@Nullable DataSourceRegistry> cachedRegistry =
-                SingletonSupplier.ofNullable(dataSources::getIfAvailable);
-        BranchContextFilter filter = new BranchContextFilter(
-                identity.participant(),
-                clusters,
-                scope -> {
-                    DataSourceRegistry bean = cachedRegistry.get();
-                    return bean == null ? null : bean.admission().refusal(scope);
-                },
-                branches -> {
-                    PhaseTwo bean = phaseTwo.getIfAvailable();
-                    return bean == null ? Set.of() : bean.withdraw(branches);
-                },
-                identity.incarnation(),
-                new JdbcHolderLocator(
-                        identity.participant(),
-                        properties.participant().prepare(),
-                        cachedRegistry,
-                        () -> clusters.anyAvailable().client()));
-        return registration(filter.withLocks(locks), FILTER_ORDER);
+        return registration(new BranchContextFilter(calls.getObject()), FILTER_ORDER);
     }
 
     /** Runs inside the branch context filter, so that the response to a refusal gets the branch list header. */

@@ -38,7 +38,7 @@ final class BranchesAsyncContext implements AsyncContext {
     @Override
     public void start(Runnable work) {
         delegate.start(() -> {
-            response.headerBuilder().markContextPropagated();
+            response.call().markContextPropagated();
             BranchScope.Binding binding = response.scope().bind();
             try {
                 work.run();

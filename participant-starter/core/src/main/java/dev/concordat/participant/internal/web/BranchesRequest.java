@@ -31,7 +31,7 @@ final class BranchesRequest extends HttpServletRequestWrapper {
     public AsyncContext startAsync(ServletRequest request, ServletResponse servletResponse) {
         AsyncContext context = super.startAsync(request, servletResponse);
         // Record this immediately, because the work may finish before the handler returns.
-        response.headerBuilder().markAsync();
+        response.call().markAsync();
         if (response.scope().isReadOnly()) {
             // An enlisted call needs no listener: its caller treats a response without the branch list as lost.
             context.addListener(new ContainerErrorListener(response));

@@ -1,13 +1,14 @@
 package dev.concordat.participant.internal.web;
 
-import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.IncomingCall;
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.AbortHeader;
-import dev.concordat.protocol.BranchesHeader;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -25,28 +26,16 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     private static final int CONFLICT = 409;
 
     private final ContentCachingResponseWrapper buffer;
-    private final BranchScope scope;
-    private final BranchesHeaderBuilder headerBuilder;
-    private final boolean compactAccepted;
+    private final IncomingCall call;
 
-    BranchesResponse(
-            HttpServletResponse response,
-            BranchScope scope,
-            BranchesHeaderBuilder headerBuilder,
-            boolean compactAccepted) {
-        this(new ContentCachingResponseWrapper(response), scope, headerBuilder, compactAccepted);
+    BranchesResponse(HttpServletResponse response, IncomingCall call) {
+        this(new ContentCachingResponseWrapper(response), call);
     }
 
-    private BranchesResponse(
-            ContentCachingResponseWrapper buffer,
-            BranchScope scope,
-            BranchesHeaderBuilder headerBuilder,
-            boolean compactAccepted) {
+    private BranchesResponse(ContentCachingResponseWrapper buffer, IncomingCall call) {
         super(buffer);
         this.buffer = buffer;
-        this.scope = scope;
-        this.headerBuilder = headerBuilder;
-        this.compactAccepted = compactAccepted;
+        this.call = call;
     }
 
     @Override
@@ -60,11 +49,11 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     BranchScope scope() {
-        return scope;
+        return call.scope();
     }
 
-    BranchesHeaderBuilder headerBuilder() {
-        return headerBuilder;
+    IncomingCall call() {
+        return call;
     }
 
     /**
@@ -98,63 +87,56 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private void writeHeader(boolean failed, int status, @Nullable String problem) {
-        BranchesHeader branches = headerBuilder.header(failed, status, problem);
-        boolean aborts = writeAbortHeader();
-        if (!scope.isReadOnly()) {
-            setHeader(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
-        } else if (!aborts) {
+        Map<String, String> fields = call.responseHeaders(failed, status, problem);
+        if (fields.isEmpty()) {
             return;
         }
+        fields.forEach(this::setHeader);
         // Votes apply to one transaction only: a cached response would report branches that were never prepared.
         setHeader("Cache-Control", "no-store");
     }
 
-    private boolean writeAbortHeader() {
-        Optional<AbortCause> fatal = scope.branches().globalAbortCause();
-        fatal.ifPresent(cause -> setHeader(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()));
-        return fatal.isPresent();
-    }
-
     /** Asynchronous work failed or timed out, so the container may send an error that does not pass the filter. */
     void beforeContainerError() {
-        if (!scope.branches().isSealed()) {
-            writeAbortHeader();
+        if (!scope().branches().isSealed()) {
+            call.abortHeader().ifPresent(value -> setHeader(AbortHeader.NAME, value));
         }
     }
 
     /** Replaces a response that must not be sent with an error; returns whether it did. */
     private boolean replaceIfRefused(int status) throws IOException {
-        return scope.isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
+        return scope().isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
     }
 
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
     private boolean refuseSuccessAfterRejectedWrite(int status) throws IOException {
         writeHeader(false, status, null);
-        Optional<AbortCause> rejected = scope.branches().globalAbortCause();
+        Optional<Problem> rejected = call.rejectedWrite();
         if (rejected.isEmpty() || status >= SC_BAD_REQUEST || isCommitted()) {
             return false;
         }
         reset();
         writeHeader(true, CONFLICT, null);
-        Problem.rejectedWrite(rejected.get().detail()).send(this);
+        Problems.send(this, rejected.get());
         return true;
     }
 
     private boolean refuseRedirect(int status) throws IOException {
-        if (!headerBuilder.mustNotRedirect(status)) {
+        if (!call.mustNotRedirect(status)) {
             return false;
         }
         reset();
         writeHeader(true, CONFLICT, null);
-        new Problem(
+        Problems.send(
+                this,
+                new Problem(
                         CONFLICT,
                         "redirect-in-transaction",
                         "Redirect inside a global transaction",
                         "this response would redirect (" + status
                                 + "), and a client that follows redirects automatically would lose the branches that it"
                                 + " reports. Nothing was done. Use a client from Spring Boot's builders, which handle"
-                                + " redirects in global transactions, or disable redirects in the client")
-                .send(this);
+                                + " redirects in global transactions, or disable redirects in the client"));
         return true;
     }
 

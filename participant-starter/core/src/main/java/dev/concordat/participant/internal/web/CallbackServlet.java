@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.web;
 
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.Limits;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -54,7 +55,7 @@ public final class CallbackServlet extends HttpServlet {
                 .ifPresent(observed -> observed.setPathPattern(request.getServletPath()));
         if (localOnly.getAsBoolean()
                 && !LOOPBACK.matcher(request.getRemoteAddr()).matches()) {
-            NOT_IN_USE.send(response);
+            Problems.send(response, NOT_IN_USE);
             return;
         }
         String call = request.getServletPath().substring(Callbacks.PATH.length() + 1);

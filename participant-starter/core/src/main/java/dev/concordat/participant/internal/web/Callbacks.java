@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.BranchId;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.web;
 
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.servlet.FilterChain;
@@ -12,14 +13,6 @@ import org.springframework.web.filter.OncePerRequestFilter;
 /** Rejects the calls of a global transaction in an application that has no participant name and does not need one. */
 public final class NoParticipantFilter extends OncePerRequestFilter {
 
-    private static final Problem NOT_A_PARTICIPANT = new Problem(
-            501,
-            "no-participant",
-            "Not a participant",
-            "this service has no participant name and only embedded databases,"
-                    + " so it cannot participate in a global transaction; nothing was"
-                    + " done. Set spring.application.name and use PostgreSQL, MySQL or MariaDB.");
-
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
         return request.getHeader(TransactionHeader.NAME) == null;
@@ -29,6 +22,6 @@ public final class NoParticipantFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         response.setHeader(BranchesHeader.NAME, "");
-        NOT_A_PARTICIPANT.send(response);
+        Problems.send(response, Problem.NOT_A_PARTICIPANT);
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;

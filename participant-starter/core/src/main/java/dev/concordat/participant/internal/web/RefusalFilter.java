@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.web;
 
+import dev.concordat.participant.internal.incoming.RefusalLog;
+import dev.concordat.participant.internal.incoming.RefusalResponse;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -41,11 +43,11 @@ public final class RefusalFilter extends OncePerRequestFilter {
             throws IOException {
         if (BranchContextFilter.isInTransaction(request)) {
             response.resetBuffer();
-            refusalResponse.send(response);
+            Problems.send(response, refusalResponse.problem());
             return true;
         }
         if (refusalResponse.refusal().isOverload()) {
-            response.setHeader("Retry-After", RefusalResponse.RETRY_AFTER);
+            response.setHeader("Retry-After", Problems.RETRY_AFTER);
             response.sendError(refusalResponse.status());
             return true;
         }

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.web;
 
+import dev.concordat.participant.internal.incoming.RefusalLog;
+import dev.concordat.participant.internal.incoming.RefusalResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -33,7 +35,7 @@ public final class RefusalResolver implements HandlerExceptionResolver, Ordered 
         }
         log.warn(refused.get());
         try {
-            refused.get().send(response);
+            Problems.send(response, refused.get().problem());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

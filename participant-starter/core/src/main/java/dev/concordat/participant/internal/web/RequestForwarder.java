@@ -1,8 +1,9 @@
 package dev.concordat.participant.internal.web;
 
-import dev.concordat.participant.internal.web.HolderLocator.Holder;
+import dev.concordat.participant.internal.incoming.HolderLocator;
+import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
+import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.BranchesHeader;
-import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -76,11 +77,7 @@ final class RequestForwarder {
      */
     boolean forwardOrReject(HttpServletRequest request, HttpServletResponse response, TransactionHeader header)
             throws IOException {
-        boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || holderLocator.mayHold();
-        if (!mayBeHeld || holderLocator.isHeldLocally(header.transaction())) {
-            return false;
-        }
-        Optional<Holder> holder = holderLocator.findRemoteHolder(header.transaction());
+        Optional<Holder> holder = holderLocator.findOtherHolder(header);
         if (holder.isEmpty()) {
             return false;
         }
@@ -121,13 +118,14 @@ final class RequestForwarder {
                     holder.base(),
                     e.toString());
             // Send no branch list, because it is unknown which work the holder did.
-            new Problem(
+            Problems.send(
+                    response,
+                    new Problem(
                             BAD_GATEWAY,
                             "outcome-unknown",
                             "Response lost",
                             "the call was forwarded to instance " + holder.instance()
-                                    + ", which holds the local transaction open, and its response was lost")
-                    .send(response);
+                                    + ", which holds the local transaction open, and its response was lost"));
             return;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -192,7 +190,9 @@ final class RequestForwarder {
 
     private static void refuse(HttpServletResponse response, Holder holder, String reason) throws IOException {
         response.setHeader(BranchesHeader.NAME, "");
-        new Problem(
+        Problems.send(
+                response,
+                new Problem(
                         CONFLICT,
                         "held-elsewhere",
                         "Held by another instance",
@@ -202,7 +202,6 @@ final class RequestForwarder {
                                 + ". Nothing was done. Make sure that the instances of this service can"
                                 + " reach each other at their registered URLs"
                                 + " (concordat.participant.url), or route all calls of one transaction to"
-                                + " one instance")
-                .send(response);
+                                + " one instance"));
     }
 }

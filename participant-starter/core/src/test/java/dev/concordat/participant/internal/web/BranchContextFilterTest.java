@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -37,7 +38,8 @@ class BranchContextFilterTest {
     private final MockHttpServletResponse response = new MockHttpServletResponse();
 
     private BranchContextFilter filter(boolean admits) {
-        return new BranchContextFilter(new ParticipantName("bank"), scope -> admits ? null : "no slots", HashSet::new);
+        return new BranchContextFilter(
+                new IncomingCalls(new ParticipantName("bank"), scope -> admits ? null : "no slots", HashSet::new));
     }
 
     private void serve(TransactionHeader header, FilterChain chain) throws Exception {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.incoming.IncomingCall;
+import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -37,8 +39,8 @@ class BranchesAsyncContextTest {
             Duration.ofSeconds(20),
             System::nanoTime);
     private final MockHttpServletResponse response = new MockHttpServletResponse();
-    private final BranchesHeaderBuilder answer = new BranchesHeaderBuilder(scope, Withdrawal.NONE, true);
-    private final BranchesResponse branches = new BranchesResponse(response, scope, answer, false);
+    private final IncomingCall answer = new IncomingCall(scope, Withdrawal.NONE, true);
+    private final BranchesResponse branches = new BranchesResponse(response, answer);
     private final AsyncContext delegate = Mockito.mock();
     private final AsyncContext context = new BranchesAsyncContext(delegate, branches);
     private final List<Optional<BranchScope>> seen = new ArrayList<>();

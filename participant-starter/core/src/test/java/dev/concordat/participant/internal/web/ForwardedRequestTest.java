@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionHeader;

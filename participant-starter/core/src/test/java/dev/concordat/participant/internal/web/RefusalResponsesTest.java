@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.incoming.RefusalLog;
+import dev.concordat.participant.internal.incoming.RefusalResponse;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;

@@ -6,6 +6,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.StubResource;
@@ -91,7 +93,7 @@ class WebFuzzTest {
 
     @Test
     void aCallWithAnyHeaderIsServedOrRefused() {
-        BranchContextFilter filter = new BranchContextFilter(BANK, scope -> null, Withdrawal.NONE);
+        BranchContextFilter filter = new BranchContextFilter(new IncomingCalls(BANK, scope -> null, Withdrawal.NONE));
         fuzz(HEADER, 60_000, (header, random) -> {
             MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
             request.addHeader(TransactionHeader.NAME, header);

@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.web;
+package dev.concordat.participant.internal.incoming;
 
 import dev.concordat.protocol.BranchesHeader;
 import org.slf4j.Logger;

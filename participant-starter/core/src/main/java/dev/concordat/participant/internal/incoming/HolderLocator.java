@@ -1,5 +1,7 @@
-package dev.concordat.participant.internal.web;
+package dev.concordat.participant.internal.incoming;
 
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
 import java.util.Optional;
@@ -44,6 +46,14 @@ public interface HolderLocator {
      * have just begun.
      */
     Optional<Holder> findRemoteHolder(TransactionId transaction);
+
+    /** Returns the instance that must handle this call, or empty if this one may. */
+    default Optional<Holder> findOtherHolder(TransactionHeader header) {
+        boolean mayBeHeld = header.prepare() == PrepareMode.ON_REQUEST || mayHold();
+        return !mayBeHeld || isHeldLocally(header.transaction())
+                ? Optional.empty()
+                : findRemoteHolder(header.transaction());
+    }
 
     /** Records that the holder responded at its URL. */
     default void markReachable(Holder holder) {}

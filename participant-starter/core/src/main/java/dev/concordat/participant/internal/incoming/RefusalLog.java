@@ -1,11 +1,11 @@
-package dev.concordat.participant.internal.web;
+package dev.concordat.participant.internal.incoming;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs refusals at a limited rate, because under load there are many with the same cause. Thread-safe. */
-final class RefusalLog {
+public final class RefusalLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
     private static final long INTERVAL_MILLIS = 10_000;
@@ -13,7 +13,7 @@ final class RefusalLog {
     private final AtomicLong suppressed = new AtomicLong();
     private final AtomicLong nextLogAt = new AtomicLong(Long.MIN_VALUE);
 
-    void warn(RefusalResponse refusalResponse) {
+    public void warn(RefusalResponse refusalResponse) {
         long now = System.nanoTime() / 1_000_000;
         long due = nextLogAt.get();
         if ((due == Long.MIN_VALUE || now >= due) && nextLogAt.compareAndSet(due, now + INTERVAL_MILLIS)) {

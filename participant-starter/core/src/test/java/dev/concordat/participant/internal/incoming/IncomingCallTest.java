@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.web;
+package dev.concordat.participant.internal.incoming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests the content of a response's branches header. */
-class BranchesHeaderBuilderTest {
+class IncomingCallTest {
 
     private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
     private final BranchScope scope = new BranchScope(
@@ -38,13 +38,13 @@ class BranchesHeaderBuilderTest {
             System::nanoTime);
     private final List<String> withdrawn = new ArrayList<>();
     private Set<String> gone = Set.of();
-    private final BranchesHeaderBuilder response = builder(false);
+    private final IncomingCall response = builder(false);
     private final List<HeldEnlistment.Outcome> ends = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-    BranchesHeaderBuilderTest() {
+    IncomingCallTest() {
         log.start();
-        ((Logger) LoggerFactory.getLogger(BranchesHeaderBuilder.class)).addAppender(log);
+        ((Logger) LoggerFactory.getLogger(IncomingCall.class)).addAppender(log);
         scope.addEnlistment(new HeldEnlistment() {
             @Override
             public VoteResult vote() {
@@ -63,11 +63,11 @@ class BranchesHeaderBuilderTest {
 
     @AfterEach
     void stop() {
-        ((Logger) LoggerFactory.getLogger(BranchesHeaderBuilder.class)).detachAppender(log);
+        ((Logger) LoggerFactory.getLogger(IncomingCall.class)).detachAppender(log);
     }
 
-    private BranchesHeaderBuilder builder(boolean redirectsReported) {
-        return new BranchesHeaderBuilder(
+    private IncomingCall builder(boolean redirectsReported) {
+        return new IncomingCall(
                 scope,
                 branches -> {
                     branches.forEach(branch -> withdrawn.add(branch.branch().value()));

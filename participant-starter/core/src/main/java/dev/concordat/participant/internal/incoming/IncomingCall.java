@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.web;
+package dev.concordat.participant.internal.incoming;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.AbortCause;
@@ -9,43 +9,82 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.Vote;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the branch list header of one response: the votes or, for an error response, the result of rolling back the
+ * One incoming call. Computes its branch list header: the votes or, for an error response, the result of rolling back the
  * call's work. The header is computed once, after which no more work can join the transaction in this call.
  * Thread-safe.
  */
-final class BranchesHeaderBuilder {
+public final class IncomingCall {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BranchesHeaderBuilder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingCall.class);
     private static final int FIRST_ERROR = 400;
     private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
 
     private final BranchScope scope;
     private final Withdrawal withdrawal;
     private final boolean redirectsReported;
+    private final boolean compactAccepted;
     private boolean async;
     private boolean contextPropagated;
     private @Nullable BranchesHeader computedHeader;
 
-    BranchesHeaderBuilder(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported) {
+    public IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported) {
+        this(scope, withdrawal, redirectsReported, false);
+    }
+
+    IncomingCall(BranchScope scope, Withdrawal withdrawal, boolean redirectsReported, boolean compactAccepted) {
+        this.compactAccepted = compactAccepted;
         this.scope = scope;
         this.withdrawal = withdrawal;
         this.redirectsReported = redirectsReported;
     }
 
+    /** Returns the scope to bind while the application handles the call. */
+    public BranchScope scope() {
+        return scope;
+    }
+
+    /** Ends the call as {@link #header} does, and returns all fields to send: as HTTP headers or gRPC trailers. */
+    public Map<String, String> responseHeaders(boolean failed, int status, @Nullable String problem) {
+        BranchesHeader branches = header(failed, status, problem);
+        Map<String, String> fields = new LinkedHashMap<>();
+        abortHeader().ifPresent(value -> fields.put(AbortHeader.NAME, value));
+        if (!scope.isReadOnly()) {
+            fields.put(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
+        }
+        return fields;
+    }
+
+    /** Returns the value of {@link AbortHeader#NAME} if the call aborts the whole transaction. */
+    public Optional<String> abortHeader() {
+        return scope.branches().globalAbortCause().map(cause -> new AbortHeader(cause.reason(), cause.detail())
+                .format());
+    }
+
+    /** Returns the error that replaces the successful response of a read-only call that tried to write. */
+    public Optional<Problem> rejectedWrite() {
+        return scope.branches()
+                .globalAbortCause()
+                .filter(cause -> scope.isReadOnly())
+                .map(cause -> Problem.rejectedWrite(cause.detail()));
+    }
+
     /** Records that the request continues asynchronously after the handler returns. */
-    synchronized void markAsync() {
+    public synchronized void markAsync() {
         async = true;
     }
 
     /** Records that the asynchronous work has the transaction context, so its branches are in the registry. */
-    synchronized void markContextPropagated() {
+    public synchronized void markContextPropagated() {
         contextPropagated = true;
     }
 
@@ -53,7 +92,7 @@ final class BranchesHeaderBuilder {
      * Returns whether a redirect must not be sent, because the caller's client may follow it automatically and lose the
      * header.
      */
-    boolean mustNotRedirect(int status) {
+    public boolean mustNotRedirect(int status) {
         if (redirectsReported || !REDIRECT_STATUSES.contains(status)) {
             return false;
         }

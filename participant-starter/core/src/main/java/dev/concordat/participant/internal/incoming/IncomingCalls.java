@@ -1,0 +1,90 @@
+package dev.concordat.participant.internal.incoming;
+
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.ClusterIds;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the scope of each call that arrives during a global transaction, over any transport. Thread-safe.
+ *
+ * @param refusals returns why no branch can currently begin in a scope, or null
+ * @param locks where called methods acquire locks
+ * @param instance the name of this instance
+ * @param holderLocator finds the instance that holds the local transaction of an earlier call
+ */
+public record IncomingCalls(
+        ParticipantName participant,
+        ClusterLookup clusters,
+        Function<BranchScope, @Nullable String> refusals,
+        Withdrawal withdrawal,
+        TransactionLocks locks,
+        String instance,
+        HolderLocator holderLocator) {
+
+    /** Creates the calls of a single instance with one cluster and no locks. */
+    public IncomingCalls(
+            ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
+        this(
+                participant,
+                ClusterLookup.only(ClusterIds.STANDARD),
+                refusals,
+                withdrawal,
+                TransactionLocks.UNAVAILABLE,
+                "alone",
+                HolderLocator.NONE);
+    }
+
+    /** Parses the value of {@link TransactionHeader#NAME}. */
+    public static TransactionHeader parse(String value) throws CallRejectedException {
+        try {
+            return TransactionHeader.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw new CallRejectedException(new Problem(
+                    Problem.BAD_REQUEST,
+                    "invalid-request",
+                    "Malformed " + TransactionHeader.NAME,
+                    e.getMessage() + ""));
+        }
+    }
+
+    /** Opens a call with this value of {@link ReadOnlyHeader#NAME}. Its scope rejects writes. */
+    public IncomingCall openReadOnly(String marker) {
+        BranchScope scope = BranchScope.readOnly(ReadOnlyHeader.parse(marker).timeLeft(), System::nanoTime);
+        return new IncomingCall(scope, Withdrawal.NONE, true);
+    }
+
+    /** Opens an enlisted call. */
+    public IncomingCall open(TransactionHeader header) throws CallRejectedException {
+        OwningCluster cluster = clusters.resolve(header.cluster());
+        if (cluster == null) {
+            throw new CallRejectedException(new Problem(
+                    Problem.CONFLICT,
+                    "unknown-cluster",
+                    "Unknown cluster",
+                    "cluster '" + header.cluster() + "' decides this transaction, and " + participant
+                            + " does not use it; nothing was done. Set concordat.coordinator.clusters."
+                            + header.cluster() + ".urls there to its nodes"));
+        }
+        BranchRegistry registry = BranchRegistry.ofCall(header.branch(), participant);
+        BranchScope scope = new BranchScope(
+                header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
+        scope.useLocks(locks);
+        if (header.locked()) {
+            scope.markLockedByCaller();
+        }
+        String refusal = refusals.apply(scope);
+        if (refusal != null) {
+            throw new CallRejectedException(new Problem(
+                    Problem.UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done"));
+        }
+        return new IncomingCall(scope, withdrawal, header.redirectsReported(), header.acceptsCompactBranches());
+    }
+}
