@@ -113,7 +113,7 @@ public final class IncomingCall {
      * Returns the header for a response with this status; {@code problem} describes an error during the request, if
      * known.
      */
-    BranchesHeader header(boolean failed, int status, @Nullable String problem) {
+    public BranchesHeader header(boolean failed, int status, @Nullable String problem) {
         scope.awaitTasks();
         return computeHeader(failed, status, problem);
     }
