@@ -4,6 +4,7 @@ import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.ClientConnection;
+import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.PollResponse;
@@ -36,6 +37,9 @@ final class PollController {
     @ApiResponse(responseCode = "200", description = "the next order, if there is one")
     PollResponse poll(@RequestBody PollRequest request, HttpServletRequest http) {
         Requesters.participant(http, new ParticipantName(request.participant()));
-        return polls.poll(request, () -> ClientConnection.isClosed(http));
+        return polls.poll(
+                request,
+                CutOrder.CONSENT.equals(http.getHeader(CutOrder.CONSENT_HEADER)),
+                () -> ClientConnection.isClosed(http));
     }
 }

@@ -11,11 +11,12 @@ public interface Polls {
      * Processes the reported results, and blocks until there is an order or the timeout has passed. May return earlier
      * without an order.
      *
+     * @param consents whether the instance accepts the orders of cuts
      * @param isClosed whether the client has closed its connection; evaluated on the calling thread
      * @throws UnavailableException if no leader can be reached, or this node is stopping
      * @throws OverloadedException if this node has reached its limit of open polls
      */
-    PollResponse poll(PollRequest request, BooleanSupplier isClosed);
+    PollResponse poll(PollRequest request, boolean consents, BooleanSupplier isClosed);
 
     /** Returns the number of polls that are open at this node. */
     int openCount();

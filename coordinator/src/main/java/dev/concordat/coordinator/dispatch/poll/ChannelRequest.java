@@ -16,24 +16,26 @@ import org.jspecify.annotations.Nullable;
  * address}).
  *
  * @param returned id of the order that the closed connection did not receive
+ * @param consents whether the poll consents to cuts; null from an older node
  */
 record ChannelRequest(
         @Nullable PollRequest poll,
         @Nullable String address,
         @Nullable PollOrder order,
         long withinMillis,
-        @Nullable String returned) {
+        @Nullable String returned,
+        @Nullable Boolean consents) {
 
-    static ChannelRequest poll(PollRequest poll) {
-        return new ChannelRequest(poll, null, null, 0, null);
+    static ChannelRequest poll(PollRequest poll, boolean consents) {
+        return new ChannelRequest(poll, null, null, 0, null, consents);
     }
 
     static ChannelRequest order(String address, PollOrder order, Duration timeout) {
-        return new ChannelRequest(null, address, order, timeout.toMillis(), null);
+        return new ChannelRequest(null, address, order, timeout.toMillis(), null, null);
     }
 
     static ChannelRequest disconnected(String address, @Nullable String returned) {
-        return new ChannelRequest(null, address, null, 0, returned);
+        return new ChannelRequest(null, address, null, 0, returned, null);
     }
 
     /** The leader's response: {@code polled} to a poll, the other fields to an order. */

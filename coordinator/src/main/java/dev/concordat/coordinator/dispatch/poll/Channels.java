@@ -35,7 +35,12 @@ final class Channels implements AppliedListener {
     private final Map<String, Channel> open = new HashMap<>();
     private final LinkedHashMap<String, Channel> disconnected = new LinkedHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
+    private final Consents consents = new Consents();
     private volatile boolean isLeader;
+
+    Consents consents() {
+        return consents;
+    }
 
     boolean isLeader() {
         return isLeader;
@@ -136,7 +141,7 @@ final class Channels implements AppliedListener {
         }
     }
 
-    private static long now() {
+    static long now() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 

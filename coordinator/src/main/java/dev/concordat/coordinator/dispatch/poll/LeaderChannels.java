@@ -2,6 +2,8 @@ package dev.concordat.coordinator.dispatch.poll;
 
 import dev.concordat.coordinator.dispatch.CallResult;
 import dev.concordat.coordinator.log.LeaderRelay;
+import dev.concordat.coordinator.runtime.CutOrders;
+import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.protocol.PollResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,6 +33,10 @@ final class LeaderChannels {
         this.relay = relay;
     }
 
+    CutOrders cutOrders(String cluster) {
+        return new ChannelCutOrders(channels, cluster);
+    }
+
     /** Returns the leader's response; null if no leader was reached, or it stopped leading. */
     ChannelRequest.@Nullable Response send(ChannelRequest request, Duration timeout) throws InterruptedException {
         if (channels.isLeader()) {
@@ -58,6 +64,12 @@ final class LeaderChannels {
 
     private ChannelRequest.@Nullable Response handle(ChannelRequest request) throws InterruptedException {
         if (request.poll() != null) {
+            channels.consents()
+                    .recordPoll(
+                            Instance.address(
+                                    request.poll().participant(), request.poll().channel()),
+                            Boolean.TRUE.equals(request.consents()),
+                            Channels.now());
             PollResponse polled = channels.poll(request.poll());
             return polled == null ? null : ChannelRequest.Response.of(polled);
         }

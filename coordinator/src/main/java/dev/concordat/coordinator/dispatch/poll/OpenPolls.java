@@ -48,14 +48,14 @@ final class OpenPolls implements Polls {
     }
 
     @Override
-    public PollResponse poll(PollRequest request, BooleanSupplier isClosed) {
+    public PollResponse poll(PollRequest request, boolean consents, BooleanSupplier isClosed) {
         open.add(Thread.currentThread());
         try {
             if (stopping) {
                 throw stoppingException();
             }
             boolean full = request.timeout() != null && open.size() > limit;
-            PollResponse response = pollLeader(full ? withMinTimeout(request) : request);
+            PollResponse response = pollLeader(full ? withMinTimeout(request) : request, consents);
             PollOrder order = response.order();
             if (request.timeout() != null && isClosed.getAsBoolean()) {
                 String address = Instance.address(request.participant(), request.channel());
@@ -95,12 +95,12 @@ final class OpenPolls implements Polls {
                 request.idle());
     }
 
-    private PollResponse pollLeader(PollRequest request) throws InterruptedException {
+    private PollResponse pollLeader(PollRequest request, boolean consents) throws InterruptedException {
         Duration timeout = Objects.requireNonNullElse(request.timeout(), Duration.ZERO);
         long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
             long sentAt = System.nanoTime();
-            ChannelRequest.Response response = leader.send(ChannelRequest.poll(request), timeout);
+            ChannelRequest.Response response = leader.send(ChannelRequest.poll(request, consents), timeout);
             if (response != null && response.polled() != null) {
                 return response.polled();
             }

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.dispatch.http.GatewaySettings;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.SharedRelay;
 import dev.concordat.coordinator.runtime.AppliedFeed;
+import dev.concordat.coordinator.runtime.CutOrders;
 import dev.concordat.coordinator.runtime.StateView;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.ApplicationListener;
@@ -24,6 +25,11 @@ class PollConfiguration {
         LeaderChannels leader = new LeaderChannels(channels, relay);
         relay.serve(leader::serve);
         return leader;
+    }
+
+    @Bean
+    CutOrders cutOrders(LeaderChannels leader, GatewaySettings settings) {
+        return leader.cutOrders(settings.coordinator());
     }
 
     @Bean

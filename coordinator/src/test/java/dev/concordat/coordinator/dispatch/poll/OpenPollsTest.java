@@ -55,13 +55,14 @@ class OpenPollsTest {
     void aFullNodeHoldsNoPollOpenButStillDeliversOrdersAndTakesResults() throws Exception {
         channels.onLeaderReady(CoordinatorState.empty());
         OpenPolls full = new OpenPolls(leader, 0);
-        assertThatThrownBy(() -> full.poll(request(null), () -> false)).isInstanceOf(OverloadedException.class);
+        assertThatThrownBy(() -> full.poll(request(null), false, () -> false)).isInstanceOf(OverloadedException.class);
 
         Future<Optional<CallResult>> result =
                 threads.submit(() -> Optional.ofNullable(channels.deliver(ADDRESS, ORDER, Duration.ofMinutes(1))));
         await().ignoreException(OverloadedException.class)
-                .until(() -> ORDER.equals(full.poll(request(null), () -> false).order()));
-        assertThatThrownBy(() -> full.poll(request("a"), () -> false)).isInstanceOf(OverloadedException.class);
+                .until(() -> ORDER.equals(
+                        full.poll(request(null), false, () -> false).order()));
+        assertThatThrownBy(() -> full.poll(request("a"), false, () -> false)).isInstanceOf(OverloadedException.class);
 
         assertThat(result.get()).contains(new CallResult.Answered(List.of()));
     }
@@ -70,7 +71,7 @@ class OpenPollsTest {
     void aStoppingNodeEndsItsPolls() {
         channels.onLeaderReady(CoordinatorState.empty());
         OpenPolls polls = new OpenPolls(leader, 1);
-        Future<PollResponse> open = threads.submit(() -> polls.poll(request(null), () -> false));
+        Future<PollResponse> open = threads.submit(() -> polls.poll(request(null), false, () -> false));
 
         polls.stop();
 
@@ -79,7 +80,7 @@ class OpenPollsTest {
 
     @Test
     void aNodeWithoutALeaderSendsTheInstanceElsewhere() {
-        assertThatThrownBy(() -> new OpenPolls(leader, 1).poll(request(null), () -> false))
+        assertThatThrownBy(() -> new OpenPolls(leader, 1).poll(request(null), false, () -> false))
                 .isInstanceOf(UnavailableException.class);
     }
 }
