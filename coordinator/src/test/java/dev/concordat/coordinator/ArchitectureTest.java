@@ -318,7 +318,7 @@ class ArchitectureTest {
             .and()
             .areTopLevelClasses()
             .and(DescribedPredicate.not(
-                    simplyNamed("RatisLog", "RaftOptions", "LogStartException", "Restoration", "NoRatisMetrics")))
+                    simplyNamed("RatisLog", "RaftOptions", "LogStartException", "BackupRestorer", "NoRatisMetrics")))
             .should()
             .notBePublic()
             .because("other packages need only the adapter's entry points, and Ratis its service");

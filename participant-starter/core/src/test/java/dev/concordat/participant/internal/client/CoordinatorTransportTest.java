@@ -159,7 +159,7 @@ class CoordinatorTransportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 0, Answered", "200, 1, Lost", "503, 0, NotDelivered", "503, 1, Lost"})
+    @CsvSource({"200, 0, Responded", "200, 1, Lost", "503, 0, NotDelivered", "503, 1, Lost"})
     void oversizedResponseCountsAsLost(int status, int finished, String output) {
         String body = UNAVAILABLE + " ".repeat(BoundedBody.MAX_BYTES - UNAVAILABLE.length() + finished);
         coordinator.respondWith(request -> new StubCoordinator.Response(status, body));
@@ -167,7 +167,7 @@ class CoordinatorTransportTest {
         RequestResult reply =
                 switch (output) {
                     case "Lost" -> send(SHORT);
-                    case "Answered" -> send(LONGEST);
+                    case "Responded" -> send(LONGEST);
                     default -> refused();
                 };
         assertThat(reply.getClass().getSimpleName()).isEqualTo(output);
