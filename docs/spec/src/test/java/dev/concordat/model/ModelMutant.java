@@ -95,7 +95,7 @@ enum ModelMutant {
         this.features.add(Asks);
     }
 
-    /** Returns the rule's name in the module, the argument of {@code InjectedBugs}. */
+    /** Returns the rule's name in the module, the argument of {@code Breaks}. */
     String text() {
         return text;
     }

@@ -16,7 +16,7 @@ final class ModuleText {
 
     private ModuleText() {}
 
-    /** Returns the actions listed in {@code NextStep}. */
+    /** Returns the actions listed in {@code Next}. */
     static Set<String> actions() throws IOException {
         Matcher next = NEXT.matcher(text());
         if (!next.find()) {
