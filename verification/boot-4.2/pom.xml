@@ -19,6 +19,7 @@
     <maven.install.skip>true</maven.install.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
+    <unit.excluded>long</unit.excluded>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencyManagement>
@@ -138,6 +139,22 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-grpc-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-grpc-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-jvm</artifactId>
+      <version>5.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
       <scope>test</scope>
@@ -165,7 +182,7 @@
       <artifactId>concordat-verification-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <exclusions><exclusion><groupId>org.testcontainers</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -213,6 +230,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <excludedGroups>${unit.excluded}</excludedGroups>
           <skipTests>${skip.unit.tests}</skipTests>
         </configuration>
       </plugin>
@@ -236,4 +254,20 @@
       </plugin>
     </plugins>
   </build>
+  <!-- As in the root pom, which is not the parent of this module. -->
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+    <profile>
+      <id>exhaustive</id>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+    <profile>
+      <id>named-unit</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+  </profiles>
 </project>
