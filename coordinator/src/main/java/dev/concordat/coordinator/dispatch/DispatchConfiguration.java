@@ -2,6 +2,7 @@ package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
+import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.StateView;
@@ -35,6 +36,11 @@ class DispatchConfiguration {
         return new PrepareRound(view, gateway, circuitBreakers, settings, new MonotonicClock(clock), new Random());
     }
 
+    @Bean
+    DelayedDeliveries delayedDeliveries() {
+        return new DelayedDeliveries();
+    }
+
     @Bean(destroyMethod = "close")
     Dispatcher dispatcher(
             @Qualifier("deliveryGateway") Gateway gateway,
@@ -44,6 +50,7 @@ class DispatchConfiguration {
             InstantSource clock,
             CompletionWatch completions,
             DeliveryWatch watch,
+            DelayedDeliveries delayed,
             AppliedFeed feed) {
         Dispatcher dispatcher = new Dispatcher(
                 () -> new DeliveryPlan(settings, circuitBreakers, new Random()),
@@ -51,6 +58,7 @@ class DispatchConfiguration {
                 proposer,
                 completions::hasWaiters,
                 watch,
+                delayed,
                 new MonotonicClock(clock),
                 MAX_CALL_TIMEOUT);
         dispatcher.start();

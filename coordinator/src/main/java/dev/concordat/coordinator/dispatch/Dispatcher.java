@@ -2,6 +2,7 @@ package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AppliedListener;
+import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.transaction.Command;
@@ -43,6 +44,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private final Proposer proposer;
     private final BooleanSupplier isAwaited;
     private final DeliveryWatch watch;
+    private final DelayedDeliveries delayed;
     private final InstantSource clock;
     private final Duration callTimeout;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(MAX_EVENTS);
@@ -71,10 +73,12 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
             Proposer proposer,
             BooleanSupplier isAwaited,
             DeliveryWatch watch,
+            DelayedDeliveries delayed,
             InstantSource clock,
             Duration callTimeout) {
         this.isAwaited = isAwaited;
         this.watch = watch;
+        this.delayed = delayed;
         this.planFactory = planFactory;
         this.gateway = gateway;
         this.proposer = proposer;
@@ -99,18 +103,21 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         record Submitted(
                 Term term, BranchKey branch, @Nullable Reply reply) implements Event {}
 
-        record TermChanged() implements Event {}
+        /** The term or a due time has changed. */
+        record WakeUp() implements Event {}
     }
 
     void start() {
+        delayed.setListener(() -> offer(new Event.WakeUp()));
         loop = Loop.start(Thread.ofPlatform().name("dispatch").daemon(), this::step, this::restart);
     }
 
     @Override
     public void onApplied(List<Effect> effects, CoordinatorState after) {
         latest = after;
-        if (term.isLeader && !effects.isEmpty()) {
-            offer(new Event.Applied(effects));
+        List<Effect> due = term.isLeader ? delayed.hold(effects, after, clock.millis()) : List.of();
+        if (!due.isEmpty()) {
+            offer(new Event.Applied(due));
         }
     }
 
@@ -118,14 +125,14 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     public void onLeaderReady(CoordinatorState state) {
         latest = state;
         term = new Term(true);
-        offer(new Event.TermChanged());
+        offer(new Event.WakeUp());
     }
 
     @Override
     public void onNotLeader() {
         if (term.isLeader) {
             term = new Term(false);
-            offer(new Event.TermChanged());
+            offer(new Event.WakeUp());
         }
     }
 
@@ -143,7 +150,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     private void step() throws InterruptedException {
         long now = clock.millis();
-        long wait = deliveries == null ? IDLE_MILLIS : Math.clamp(deliveries.wakeAt() - now, 0, IDLE_MILLIS);
+        long wait = deliveries == null
+                ? IDLE_MILLIS
+                : Math.clamp(Math.min(deliveries.wakeAt(), delayed.dueAt()) - now, 0, IDLE_MILLIS);
         Event event = events.poll(wait, TimeUnit.MILLISECONDS);
         syncTerm();
         DeliveryTerm current = deliveries;
@@ -153,6 +162,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         for (; event != null; event = events.poll()) {
             handle(current, event, clock.millis());
         }
+        current.onApplied(delayed.takeDue(clock.millis()), clock.millis());
         if (missedEvents) {
             missedEvents = false;
             current.reload(latest, clock.millis());
@@ -178,6 +188,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     private void cancelDeliveries() {
+        delayed.clear();
         calls.forEach(Thread::interrupt);
         if (deliveries != null) {
             deliveries.abandon();
@@ -200,7 +211,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
                     current.onSubmitted(submitted.branch(), submitted.reply(), now);
                 }
             }
-            case Event.TermChanged changed -> {}
+            case Event.WakeUp wakeUp -> {}
         }
     }
 

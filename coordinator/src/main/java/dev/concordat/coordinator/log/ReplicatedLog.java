@@ -25,6 +25,11 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<List<Reply>> append(List<Command> commands);
 
+    /** Like {@link #append}, for a caller that waits for the replies anyway. It may block until the future is complete. */
+    default CompletableFuture<List<Reply>> appendAndWait(List<Command> commands) {
+        return append(commands);
+    }
+
     /**
      * Performs a linearizable read: the state contains everything that any node acknowledged before this call. Fails
      * only with {@link LogRefusedException}.

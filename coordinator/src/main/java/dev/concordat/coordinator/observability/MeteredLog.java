@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A log decorator that times appends. */
 public final class MeteredLog implements ReplicatedLog {
@@ -34,11 +35,19 @@ public final class MeteredLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<List<Reply>> append(List<Command> commands) {
+        return timed(commands.size(), () -> log.append(commands));
+    }
+
+    @Override
+    public CompletableFuture<List<Reply>> appendAndWait(List<Command> commands) {
+        return timed(commands.size(), () -> log.appendAndWait(commands));
+    }
+
+    private CompletableFuture<List<Reply>> timed(int size, Supplier<CompletableFuture<List<Reply>>> append) {
         long start = System.nanoTime();
         EntryEvent event = new EntryEvent();
         event.begin();
-        CompletableFuture<List<Reply>> appended = log.append(commands);
-        int size = commands.size();
+        CompletableFuture<List<Reply>> appended = append.get();
         var unused = appended.whenComplete((replies, failure) -> {
             (failure == null ? applied : failed).record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
             event.end(size, failure == null);

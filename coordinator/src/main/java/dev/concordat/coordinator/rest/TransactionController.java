@@ -2,6 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.CommitOrder;
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Requester;
@@ -23,14 +24,18 @@ import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
@@ -54,6 +59,7 @@ final class TransactionController {
     private final BranchRequestConverter branchConverter;
     private final AwaitLimit awaitLimit;
     private final DeliveryWatch deliveries;
+    private final DelayedDeliveries delayed;
     private final ViewMapper viewMapper;
 
     TransactionController(
@@ -62,9 +68,11 @@ final class TransactionController {
             BranchRequestConverter branchConverter,
             AwaitLimit awaitLimit,
             DeliveryWatch deliveries,
+            DelayedDeliveries delayed,
             ViewMapper viewMapper) {
         this.coordinator = coordinator;
         this.deliveries = deliveries;
+        this.delayed = delayed;
         this.identifiers = identifiers;
         this.branchConverter = branchConverter;
         this.awaitLimit = awaitLimit;
@@ -118,8 +126,11 @@ final class TransactionController {
             summary = "Decide to commit",
             description = "The given branches are added to those enlisted; with them, no earlier begin or enlist"
                     + " request is needed. Idempotent: the same body always gets the same response.")
-    @ApiResponse(responseCode = "200", description = "decided to commit, durably: committed or committing")
-    TransactionView commit(
+    @ApiResponse(
+            responseCode = "200",
+            description = "decided to commit, durably: committed or committing",
+            content = @Content(schema = @Schema(implementation = TransactionView.class)))
+    Object commit(
             @PathVariable String id,
             @RequestBody(required = false) @Nullable CommitRequest body,
             HttpServletRequest http) {
@@ -132,8 +143,7 @@ final class TransactionController {
      *
      * @param http the request that carried the commit, alone or in a batch
      */
-    PendingCall<TransactionView> beginCommit(
-            String id, CommitRequest request, Requester requester, HttpServletRequest http) {
+    PendingCall<Object> beginCommit(String id, CommitRequest request, Requester requester, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         // A client that sends this header repeats the request for as long as it wants to wait. Older versions need the
         // wait in the body.
@@ -141,10 +151,17 @@ final class TransactionController {
         Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
         CommitOrder order = new CommitOrder(
                 transaction, branchConverter.convert(request.branches()), effectiveTimeout(request.timeout()), await);
+        String finisher = http.getHeader(FinishesHeader.NAME);
+        if (awaitsDelivery || !await.isZero()) {
+            delayed.release(transaction);
+        } else if (finisher != null) {
+            delayed.announce(transaction, finisher);
+        }
         PendingCall<Reply> pending = awaitsDelivery
                 ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, requester))
                 : coordinator.beginCommit(order, requester);
-        return pending.map(reply -> viewMapper.of(committedOrThrow(reply)));
+        Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
+        return pending.map(reply -> view.apply(committedOrThrow(reply)));
     }
 
     /**

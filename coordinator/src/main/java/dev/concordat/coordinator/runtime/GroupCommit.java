@@ -117,9 +117,21 @@ public final class GroupCommit implements Proposer {
     }
 
     @Override
+    public CompletableFuture<Reply> submitBeforeFlush(Command command) {
+        if (!isOnlyCaller.getAsBoolean()) {
+            return submit(command);
+        }
+        CompletableFuture<Reply> reply = submitBatched(command);
+        flushDue.set(true);
+        return reply;
+    }
+
+    @Override
     public void flushIfOnlyCaller() {
         if (isOnlyCaller.getAsBoolean()) {
-            drainQueue();
+            appendNextBatch(true);
+        } else if (flushDue.get()) {
+            requestFlush();
         }
     }
 
@@ -174,26 +186,33 @@ public final class GroupCommit implements Proposer {
     }
 
     private void drainQueue() {
-        while (inFlight.get() < MAX_ENTRIES_IN_FLIGHT && flushDue.getAndSet(false)) {
-            List<QueuedCommand> batch = new ArrayList<>(MAX_BATCH_SIZE);
-            if (queue.drainTo(batch, MAX_BATCH_SIZE) == MAX_BATCH_SIZE) {
-                flushDue.set(true);
-            }
-            if (!batch.isEmpty()) {
-                try {
-                    append(batch);
-                } catch (RuntimeException | Error error) {
-                    // The commands have left the queue, so nothing else would complete them.
-                    complete(batch, null, error);
-                }
+        while (inFlight.get() < MAX_ENTRIES_IN_FLIGHT && flushDue.get()) {
+            appendNextBatch(false);
+        }
+    }
+
+    private void appendNextBatch(boolean mayBlock) {
+        if (inFlight.get() >= MAX_ENTRIES_IN_FLIGHT || !flushDue.getAndSet(false)) {
+            return;
+        }
+        List<QueuedCommand> batch = new ArrayList<>(MAX_BATCH_SIZE);
+        if (queue.drainTo(batch, MAX_BATCH_SIZE) == MAX_BATCH_SIZE) {
+            flushDue.set(true);
+        }
+        if (!batch.isEmpty()) {
+            try {
+                append(batch, mayBlock);
+            } catch (RuntimeException | Error error) {
+                // The commands have left the queue, so nothing else would complete them.
+                complete(batch, null, error);
             }
         }
     }
 
-    private void append(List<QueuedCommand> batch) {
+    private void append(List<QueuedCommand> batch, boolean mayBlock) {
         inFlight.incrementAndGet();
         try {
-            var unused = appendToLog(batch).handle((replies, failure) -> {
+            var unused = appendToLog(batch, mayBlock).handle((replies, failure) -> {
                 try {
                     onAppendResult(batch, replies, failure);
                 } catch (RuntimeException | Error error) {
@@ -213,8 +232,8 @@ public final class GroupCommit implements Proposer {
 
     private void onAppendResult(List<QueuedCommand> batch, @Nullable List<Reply> replies, @Nullable Throwable failure) {
         if (isTooLarge(failure) && batch.size() > 1) {
-            append(batch.subList(0, batch.size() / 2));
-            append(batch.subList(batch.size() / 2, batch.size()));
+            append(batch.subList(0, batch.size() / 2), false);
+            append(batch.subList(batch.size() / 2, batch.size()), false);
         } else if (failure != null && translate(failure) instanceof InsufficientSpaceException) {
             refuseNewWork(batch, failure);
         } else {
@@ -226,10 +245,11 @@ public final class GroupCommit implements Proposer {
      * Appends the batch. An exception from the log becomes a failed future, so that the callers get a result and the
      * in-flight slot is released.
      */
-    private CompletableFuture<List<Reply>> appendToLog(List<QueuedCommand> batch) {
+    private CompletableFuture<List<Reply>> appendToLog(List<QueuedCommand> batch, boolean mayBlock) {
         try {
+            List<Command> commands = batch.stream().map(QueuedCommand::command).toList();
             // Use a copy, because the log may rely on the completion of its own future for counting.
-            return log.append(batch.stream().map(QueuedCommand::command).toList())
+            return (mayBlock ? log.appendAndWait(commands) : log.append(commands))
                     .copy()
                     .orTimeout(appendTimeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RuntimeException | Error e) {
@@ -251,7 +271,7 @@ public final class GroupCommit implements Proposer {
         complete(Objects.requireNonNull(byKind.get(true)), null, failure);
         List<QueuedCommand> remaining = Objects.requireNonNull(byKind.get(false));
         if (!remaining.isEmpty() && remaining.size() < batch.size()) {
-            append(remaining);
+            append(remaining, false);
         } else {
             complete(remaining, null, failure);
         }

@@ -51,7 +51,8 @@ public final class LogAccess {
 
     /** Starts {@link #apply} without blocking. */
     PendingCall<Reply> begin(Command command) {
-        return new PendingCommand(command, proposer.submit(command), new RetryPlan(System.nanoTime(), timeout));
+        return new PendingCommand(
+                command, proposer.submitBeforeFlush(command), new RetryPlan(System.nanoTime(), timeout));
     }
 
     private final class PendingCommand implements PendingCall<Reply> {

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
 import java.util.concurrent.CompletableFuture;
 
-/** Submits commands to the log. Thread-safe, and never blocks. */
+/** Submits commands to the log. Thread-safe. Submitting never blocks. */
 public interface Proposer {
 
     /**
@@ -16,7 +16,12 @@ public interface Proposer {
      */
     CompletableFuture<Reply> submit(Command command);
 
-    /** Signals that a caller is starting to wait and has nothing else to propose. */
+    /** Like {@link #submit}, for a caller that calls {@link #flushIfOnlyCaller} next. Until then the command may be delayed. */
+    default CompletableFuture<Reply> submitBeforeFlush(Command command) {
+        return submit(command);
+    }
+
+    /** Signals that a caller is starting to wait and has nothing else to propose. It may block for one append. */
     default void flushIfOnlyCaller() {}
 
     /**

@@ -47,6 +47,7 @@ class DispatchConfigurationTest {
                 clock,
                 new CompletionWatch(core),
                 new DeliveryWatch(new AdmissionLimiter()),
+                configuration.delayedDeliveries(),
                 feed);
         try (dispatcher) {
             core.commit(prepared("1", "bank-a"));

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
+import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Proposer;
@@ -47,9 +48,10 @@ class DispatcherTest {
     private final AtomicInteger plans = new AtomicInteger();
     private final AtomicBoolean awaited = new AtomicBoolean();
     private final DeliveryWatch watch = new DeliveryWatch(new AdmissionLimiter());
+    private final DelayedDeliveries delayed = new DelayedDeliveries();
     private volatile int brokenPlan;
     private final Dispatcher dispatcher =
-            new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, TIMEOUT);
+            new Dispatcher(this::plan, gateway, core, awaited::get, watch, delayed, clock, TIMEOUT);
 
     private DeliveryPlan plan() {
         if (plans.incrementAndGet() == brokenPlan) {
@@ -85,6 +87,20 @@ class DispatcherTest {
         assertThat(gateway.sent).extracting(Callback::baseUrl).containsExactly("http://localhost:2");
 
         core.apply(new Command.DecideCommit(id, List.of()));
+
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        assertThat(gateway.sent).hasSize(2);
+    }
+
+    @Test
+    void delayedDeliveryIsSentWithoutAFurtherEvent() {
+        dispatcher.onLeaderReady(core.applied());
+        core.commit(prepared("1", "bank-b"));
+        await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
+        TransactionId id = core.id();
+        delayed.announce(id, "1");
+
+        core.apply(new Command.DecideCommit(id, List.of(prepared("1", "bank-a"))));
 
         await().atMost(TIMEOUT).until(() -> core.applied().outstanding().isEmpty());
         assertThat(gateway.sent).hasSize(2);
@@ -225,7 +241,8 @@ class DispatcherTest {
             awaitUnbroken(full);
             return core.submit(command);
         };
-        try (Dispatcher busy = new Dispatcher(this::plan, gateway, slow, () -> false, watch, clock, TIMEOUT)) {
+        try (Dispatcher busy = new Dispatcher(
+                this::plan, gateway, slow, () -> false, watch, new DelayedDeliveries(), clock, TIMEOUT)) {
             core.commit(prepared("1", "bank-a"));
             busy.onLeaderReady(core.applied());
             busy.start();
@@ -268,7 +285,8 @@ class DispatcherTest {
                 return core.submit(command);
             }
         };
-        try (Dispatcher telling = new Dispatcher(this::plan, gateway, proposer, awaited::get, watch, clock, TIMEOUT)) {
+        try (Dispatcher telling = new Dispatcher(
+                this::plan, gateway, proposer, awaited::get, watch, new DelayedDeliveries(), clock, TIMEOUT)) {
             core.listen(telling);
             telling.start();
             telling.onLeaderReady(core.applied());

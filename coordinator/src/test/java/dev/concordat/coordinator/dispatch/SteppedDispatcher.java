@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.dispatch;
 
 import dev.concordat.coordinator.runtime.AppliedListener;
+import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.SteppedCoordinator.Schedule;
 import dev.concordat.coordinator.transaction.Command;
@@ -45,6 +46,7 @@ public final class SteppedDispatcher implements AppliedListener {
     private final Schedule schedule;
     private final BooleanSupplier losesTrack;
     private final InjectedBugs injectedBugs;
+    private final DelayedDeliveries delayed = new DelayedDeliveries();
     private final List<List<Effect>> events = new ArrayList<>();
     private CoordinatorState latest = CoordinatorState.empty();
     private @Nullable DeliveryTerm term;
@@ -74,11 +76,20 @@ public final class SteppedDispatcher implements AppliedListener {
         this.schedule = schedule;
         this.losesTrack = losesTrack;
         this.injectedBugs = injectedBugs;
+        delayed.setListener(this::scheduleStep);
+    }
+
+    public DelayedDeliveries delayed() {
+        return delayed;
     }
 
     /** Returns whether no delivery, report or timer is pending. */
     public boolean isIdle() {
-        return term == null || (events.isEmpty() && !missed && term.size() == 0 && term.wakeAt() == Long.MAX_VALUE);
+        return term == null
+                || (events.isEmpty()
+                        && !missed
+                        && term.size() == 0
+                        && Math.min(term.wakeAt(), delayed.dueAt()) == Long.MAX_VALUE);
     }
 
     private Effect mutate(Effect effect) {
@@ -101,7 +112,9 @@ public final class SteppedDispatcher implements AppliedListener {
             if (losesTrack.getAsBoolean()) {
                 missed = true;
             } else {
-                events.add(effects.stream().map(this::mutate).toList());
+                events.add(delayed.hold(effects, after, now()).stream()
+                        .map(this::mutate)
+                        .toList());
             }
             scheduleStep();
         }
@@ -122,6 +135,7 @@ public final class SteppedDispatcher implements AppliedListener {
     }
 
     private void drop() {
+        delayed.clear();
         events.clear();
         if (term != null) {
             term.abandon();
@@ -145,6 +159,7 @@ public final class SteppedDispatcher implements AppliedListener {
         long now = now();
         events.forEach(effects -> current.onApplied(effects, now));
         events.clear();
+        current.onApplied(delayed.takeDue(now), now);
         if (missed) {
             missed = false;
             current.reload(latest, now);
@@ -152,7 +167,7 @@ public final class SteppedDispatcher implements AppliedListener {
         DeliveryPlan.Work work = current.next(now, latest);
         work.reports().forEach(report -> submit(current, report));
         work.calls().forEach(deliveryCall -> begin(current, deliveryCall));
-        wake(current.wakeAt());
+        wake(Math.min(current.wakeAt(), delayed.dueAt()));
     }
 
     private void wake(long at) {

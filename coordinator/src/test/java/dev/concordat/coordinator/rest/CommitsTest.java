@@ -145,6 +145,23 @@ class CommitsTest {
     }
 
     @Test
+    void minimalResponseHasOnlyTheStatus() {
+        TransactionId id = node.newId();
+        String[] headers = {"Prefer", "wait=1, return=minimal", "Concordat-Finishes", "no such channel"};
+        String expected = "{\"transaction\":\"" + id + "\",\"status\":\"committing\"}";
+
+        Response alone = post(
+                "/v1/transactions/" + id + "/commit",
+                "{\"await\":\"decision\",\"branches\":" + PREPARED + "}",
+                "client",
+                headers);
+        Response group = post("/v1/commits", "{\"commits\":[" + one(id) + "]}", "client", headers);
+
+        assertThat(alone.json()).hasToString(expected);
+        assertThat(group.json().path("answers").path(0).path("body")).hasToString(expected);
+    }
+
+    @Test
     void commitsOfOneRequestShareOneOrTwoEntries() {
         long before = node.log().status().indices().applied();
 

@@ -24,6 +24,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupCommitTest {
 
@@ -99,6 +101,23 @@ class GroupCommitTest {
         log.finishAll();
         assertThat(List.of(one, other)).allMatch(CompletableFuture::isDone);
         assertThat(log.groupSizes()).containsExactly(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void soleCallerNeedsAFlushTaskOnlyIfAnotherArrivesBeforeItWaits(boolean staysAlone) {
+        List<Runnable> ready = new ArrayList<>();
+        AtomicBoolean alone = new AtomicBoolean(true);
+        GroupCommit proposer = new GroupCommit(log, ready::add, alone::get, never -> {}, Duration.ofMinutes(1));
+        var reply = proposer.submitBeforeFlush(new Command.AdvanceTime());
+
+        alone.set(staysAlone);
+        proposer.flushIfOnlyCaller();
+
+        assertThat(ready).hasSize(staysAlone ? 0 : 1);
+        ready.forEach(Runnable::run);
+        log.finishAll();
+        assertThat(reply).isCompleted();
     }
 
     @Test

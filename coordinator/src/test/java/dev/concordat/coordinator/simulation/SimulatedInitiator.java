@@ -444,7 +444,13 @@ final class SimulatedInitiator {
 
     private void commit(List<BranchSpec> branches, Consumer<CommitReply> callback) {
         requestsCommit = true;
-        commitBy(client, branches, result -> callback.accept(mutate(result))).start();
+        commitBy(client, branches, result -> {
+                    if (result.read() instanceof CommitReply.Committed) {
+                        FinishingInstance.commitOwn(context, id, branches);
+                    }
+                    callback.accept(mutate(result));
+                })
+                .start();
         diesAt(CrashPoint.CALLER_AFTER_COMMIT_SENT);
     }
 

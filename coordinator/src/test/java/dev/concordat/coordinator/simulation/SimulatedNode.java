@@ -343,6 +343,9 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         if (!up) {
             return;
         }
+        if (current.dispatcher.delayed().dueAt() != Long.MAX_VALUE) {
+            context.cover(CoverageGoal.LEADER_CRASHED_WITH_DELAYED_ORDERS);
+        }
         up = false;
         closeChannels();
         refusedSince.clear();
@@ -409,6 +412,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
             }
         }
         int requested = current.commitRequests.merge(id, 1, Integer::sum);
+        FinishingInstance.announce(context, current.dispatcher.delayed(), id, branches, requested > 1);
         Incarnation asking = current;
         SteppedCoordinator.ResultHandler<Reply> response = handlerFor(ServedResponse::ofCommit, reply);
         current.coordinator.commit(

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -177,6 +178,15 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<List<Reply>> append(List<Command> commands) {
+        return appendOn(executor, commands);
+    }
+
+    @Override
+    public CompletableFuture<List<Reply>> appendAndWait(List<Command> commands) {
+        return appendOn(Runnable::run, commands);
+    }
+
+    private CompletableFuture<List<Reply>> appendOn(Executor thread, List<Command> commands) {
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("an entry has at least one command");
         }
@@ -189,7 +199,7 @@ public final class RatisLog implements ReplicatedLog {
         }
         List<Command> copy = List.copyOf(commands);
         try {
-            return CompletableFuture.supplyAsync(() -> appender.append(copy), executor)
+            return CompletableFuture.supplyAsync(() -> appender.append(copy), thread)
                     .whenComplete((replies, failure) -> inFlight.release());
         } catch (RejectedExecutionException closedMeanwhile) {
             inFlight.release();

@@ -166,7 +166,7 @@ enum CrashPoint {
     private static final class Locations {
         static final String COORDINATOR = "CLASS dev.concordat.coordinator.";
         static final String PARTICIPANT = "CLASS dev.concordat.participant.";
-        static final String GROUP = COORDINATOR + "runtime.GroupCommit\nMETHOD append(java.util.List)";
+        static final String GROUP = COORDINATOR + "runtime.GroupCommit\nMETHOD append(java.util.List, boolean)";
         static final String LOG = "CLASS org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog\n"
                 + "METHOD appendEntryImpl\nBIND carried:Object = $2 == null ? null : $2.getStateMachineContext()";
         static final String APPENDED = "carried";
