@@ -26,6 +26,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -192,7 +193,17 @@ class DeliveryConfiguration {
                 return null;
             }
             orderDelivery.beforeCommit(ownBranches);
-            return timeout -> orderDelivery.commitOwn(ownBranches, timeout);
+            return new OwnBranches.Commit() {
+                @Override
+                public boolean run(Duration timeout) {
+                    return orderDelivery.commitOwn(ownBranches, timeout);
+                }
+
+                @Override
+                public @Nullable String channel() {
+                    return orderDelivery.channelFor(ownBranches);
+                }
+            };
         };
     }
 }

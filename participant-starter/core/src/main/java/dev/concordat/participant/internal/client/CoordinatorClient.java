@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of the coordinators' REST API (docs/contract.md, section 2) for participants and initiators. Thread-safe.
@@ -28,6 +29,7 @@ public final class CoordinatorClient {
     private final LeaseClient leases;
     private final ClusterStateClient clusterState;
     private final ParticipantDirectory participants;
+    private final boolean awaitsCompletion;
 
     /** Creates a client that records no observations. */
     public CoordinatorClient(CoordinatorSettings settings) {
@@ -37,6 +39,7 @@ public final class CoordinatorClient {
     /** Creates a client with its own connection pool. */
     public CoordinatorClient(CoordinatorSettings settings, ObservationRegistry observations) {
         this.transport = new CoordinatorTransport(settings);
+        this.awaitsCompletion = settings.awaitsCompletion();
         this.observer = new DecisionObserver(observations);
         this.decisions = new DecisionClient(transport);
         this.completion = new CompletionWaiter(transport);
@@ -65,23 +68,25 @@ public final class CoordinatorClient {
      */
     public CommitReply commit(
             TransactionId transaction, List<BranchRequest> branches, Duration budget, Duration timeLeft) {
-        return commit(transaction, branches, budget, timeLeft, true);
+        return commit(transaction, branches, budget, timeLeft, true, null);
     }
 
     /**
-     * Requests the decision to commit. If {@code await} is false, the coordinator responds as soon as it has decided,
-     * which suits a caller that commits all branches itself.
+     * Requests the decision to commit. If {@code await} is false, the coordinator responds as soon as it has decided.
+     *
+     * @param finisher the poll channel of this instance if it commits all branches itself, or null
      */
     public CommitReply commit(
             TransactionId transaction,
             List<BranchRequest> branches,
             Duration budget,
             Duration timeLeft,
-            boolean await) {
+            boolean await,
+            @Nullable String finisher) {
+        CommitMode mode = new CommitMode(await && awaitsCompletion, finisher);
         return observer.observe(
                 "commit",
-                headers ->
-                        decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), await));
+                headers -> decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), mode));
     }
 
     /**

@@ -5,22 +5,15 @@ import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.GroupedCommit;
 import dev.concordat.protocol.LeaderHeader;
-import dev.concordat.protocol.TlsFailure;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +21,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,21 +35,20 @@ final class CoordinatorTransport {
 
     private static final Map<String, String> AWAIT_HEADERS = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
 
-    /** The time needed for a decision and the subsequent wait for the branches. */
-    private static final Duration MIN_AWAIT_TIMEOUT = AwaitHeader.LONGEST.multipliedBy(2);
-
     private final CoordinatorSettings settings;
-    private final HttpClientCache httpClientCache;
-    private final BlockingConnections blocking;
+    private final NodeConnections connections;
     private final ClientThreads threads = new ClientThreads();
     private final HedgeBudget hedges = new HedgeBudget();
     private final AtomicReference<@Nullable Endpoint> preferred = new AtomicReference<>();
     private final NodeList nodeList;
     private final LegacyNodes legacyNodes = new LegacyNodes(System::nanoTime);
     private final LeaderHint leaderHint = new LeaderHint(System::nanoTime);
-    private final Map<Endpoint, CommitGroups> groups = new ConcurrentHashMap<>();
+    private final Map<BatchKey, CommitGroups> groups = new ConcurrentHashMap<>();
     private final ClusterCheck clusterCheck;
     private volatile Runnable preferredNodeListener = () -> {};
+
+    /** Commits share a batch only if they need the same headers. */
+    private record BatchKey(Endpoint node, CommitMode mode) {}
 
     CoordinatorTransport(CoordinatorSettings settings) {
         this(settings, InetAddress::getAllByName);
@@ -65,13 +56,13 @@ final class CoordinatorTransport {
 
     CoordinatorTransport(CoordinatorSettings settings, NodeLookup.Resolver dns) {
         this.settings = settings;
-        this.httpClientCache = new HttpClientCache(settings);
-        this.blocking = new BlockingConnections(settings);
+        this.connections = new NodeConnections(settings, threads);
         this.nodeList = new NodeList(settings.nodes(), dns, this::admit, System::nanoTime);
         this.clusterCheck = new ClusterCheck(
                 nodeList::get,
                 settings.nodes().origin(),
-                (node, timeout) -> exchange(node, request("GET", "/v1/cluster", null, node, timeout)),
+                (node, timeout) ->
+                        exchange(request("GET", "/v1/cluster", null, Map.of(), node, timeout), Duration.ZERO),
                 System::nanoTime,
                 ClusterCheck.CONFIRMATION);
         nodeList.start();
@@ -83,8 +74,7 @@ final class CoordinatorTransport {
             return found;
         }
         List<Endpoint> retained = Stream.concat(used.stream(), found.stream()).toList();
-        groups.keySet().retainAll(retained);
-        httpClientCache.retain(retained);
+        groups.keySet().removeIf(key -> !retained.contains(key.node()));
         return clusterCheck.admit(used, found);
     }
 
@@ -112,12 +102,14 @@ final class CoordinatorTransport {
         return "no coordinator has been found by " + settings.nodes().origin();
     }
 
-    private CommitGroups groups(Endpoint node) {
+    private CommitGroups groups(Endpoint node, CommitMode mode) {
         return groups.computeIfAbsent(
-                node,
+                new BatchKey(node, mode),
                 unused -> new CommitGroups(
                         System::nanoTime,
-                        (path, body, timeout) -> attempt(node, commitRequest(path, body, Map.of(), node, timeout)),
+                        (path, body, timeout) -> attempt(
+                                request("POST", path, body, mode.headers(Map.of(), timeout), node, timeout),
+                                Duration.ZERO),
                         threads::schedule));
     }
 
@@ -144,8 +136,7 @@ final class CoordinatorTransport {
      *
      * @param nodeOffset 0 for the preferred node, 1 for the next
      */
-    BlockingConnections.Response sendOnce(int nodeOffset, String path, byte[] body, Duration timeout)
-            throws IOException {
+    NodeResponse sendOnce(int nodeOffset, String path, String body, Duration timeout) throws IOException {
         String refusal = clusterCheck.refusal();
         if (refusal != null) {
             throw new IOException(refusal);
@@ -154,61 +145,49 @@ final class CoordinatorTransport {
         if (node == null) {
             throw new IOException(noNodesMessage());
         }
-        BlockingConnections.Response response =
-                blocking.post(node, request("POST", path, "", node, timeout), body, timeout);
-        if (response.leader() != null) {
-            preferLeader(response.leader());
-        }
+        NodeResponse response =
+                new HttpCall(connections, request("POST", path, body, Map.of(), node, timeout)).finish();
+        preferLeader(response.header(LeaderHeader.NAME));
         return response;
-    }
-
-    /** Ends the calls of {@link #sendOnce} that are in progress. */
-    void abortBlocking() {
-        blocking.abort();
     }
 
     RequestResult send(String method, String path, @Nullable String body, Duration budget) {
         return send(
-                (node, timeout) -> attempt(node, request(method, path, body, node, timeout)), RequestBudget.of(budget));
+                (node, timeout, inline) -> attempt(request(method, path, body, Map.of(), node, timeout), inline),
+                RequestBudget.of(budget));
     }
 
     /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
         return send(
-                (node, timeout) -> attempt(node, withHeaders(headers, request("POST", path, body, node, timeout))),
+                (node, timeout, inline) -> attempt(request("POST", path, body, headers, node, timeout), inline),
                 requestBudget);
     }
 
-    /** Posts a commit that needs a voting round first. */
-    RequestResult commit(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
-        return send((node, timeout) -> attempt(node, commitRequest(path, body, headers, node, timeout)), requestBudget);
-    }
-
     /**
-     * Posts a commit that has all its votes, alone or in a batch.
+     * Posts a commit.
      *
-     * @param await false if the caller commits all branches itself and needs only the decision
+     * @param commit its form in a batch; null if it must be sent alone, because it needs a voting round
      */
     RequestResult commit(
-            GroupedCommit commit,
+            @Nullable GroupedCommit commit,
             String path,
             String body,
             Map<String, String> headers,
             RequestBudget requestBudget,
-            boolean await) {
+            CommitMode mode) {
+        Thread caller = Thread.currentThread();
         return send(
-                (node, timeout) -> groups(node)
-                        .submit(
-                                commit,
-                                new CommitGroups.SingleRequest(
-                                        body.length(),
-                                        timeout,
-                                        () -> attempt(
-                                                node,
-                                                await
-                                                        ? commitRequest(path, body, headers, node, timeout)
-                                                        : withHeaders(
-                                                                headers, request("POST", path, body, node, timeout))))),
+                (node, timeout, inline) -> {
+                    // A queued commit is sent by another thread, which must not wait for it.
+                    Supplier<CompletableFuture<RequestResult>> alone = () -> attempt(
+                            request("POST", path, body, mode.headers(headers, timeout), node, timeout),
+                            caller.equals(Thread.currentThread()) ? inline : Duration.ZERO);
+                    return commit == null
+                            ? alone.get()
+                            : groups(node, mode)
+                                    .submit(commit, new CommitGroups.SingleRequest(body.length(), timeout, alone));
+                },
                 requestBudget);
     }
 
@@ -232,7 +211,7 @@ final class CoordinatorTransport {
             return new RequestResult.NotDelivered(noNodesMessage());
         }
         CompletableFuture<RequestResult> response =
-                attempt(node, withHeaders(headers, request(method, path, body, node, limit)));
+                attempt(request(method, path, body, headers, node, limit), Duration.ZERO);
         try {
             return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -242,40 +221,25 @@ final class CoordinatorTransport {
         }
     }
 
-    /** Builds a commit request that also waits for the branches, unless the response might then exceed the timeout. */
-    private HttpRequest commitRequest(
-            String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
-        HttpRequest request = withHeaders(headers, request("POST", path, body, node, timeout));
-        return settings.awaitsCompletion() && timeout.compareTo(MIN_AWAIT_TIMEOUT) > 0
-                ? withHeaders(AWAIT_HEADERS, request)
-                : request;
-    }
-
-    private static HttpRequest withHeaders(Map<String, String> headers, HttpRequest request) {
-        if (headers.isEmpty()) {
-            return request;
-        }
-        HttpRequest.Builder builder = HttpRequest.newBuilder(request, (name, value) -> true);
-        headers.forEach(builder::setHeader);
-        return builder.build();
-    }
-
     /** Posts {@code body}, or {@code legacyBody} to nodes of an older version that reject it. */
     RequestResult sendWithFallback(String path, String body, String legacyBody, Duration budget) {
         return send(
-                (node, timeout) -> {
+                (node, timeout, inline) -> {
                     Supplier<CompletableFuture<RequestResult>> fallback =
-                            () -> attempt(node, request("POST", path, legacyBody, node, timeout));
+                            () -> attempt(request("POST", path, legacyBody, Map.of(), node, timeout), Duration.ZERO);
                     return legacyNodes.contains(node)
                             ? fallback.get()
                             : legacyNodes.withFallback(
-                                    node, attempt(node, request("POST", path, body, node, timeout)), fallback);
+                                    node,
+                                    attempt(request("POST", path, body, Map.of(), node, timeout), inline),
+                                    fallback);
                 },
                 RequestBudget.of(budget));
     }
 
     private interface Attempt {
-        CompletableFuture<RequestResult> sendTo(Endpoint node, Duration timeout);
+        /** Sends the request, and may wait for the response on the calling thread for as long as {@code inline}. */
+        CompletableFuture<RequestResult> sendTo(Endpoint node, Duration timeout, Duration inline);
     }
 
     private RequestResult send(Attempt attempt, RequestBudget requestBudget) {
@@ -293,6 +257,7 @@ final class CoordinatorTransport {
         private final Attempt attempt;
         private final @Nullable Endpoint[] tried;
         private int next;
+        private boolean started;
 
         Rotation(Attempt attempt, int count, int first) {
             this.attempt = attempt;
@@ -308,7 +273,9 @@ final class CoordinatorTransport {
             }
             Endpoint node = nodes.get(next++ % nodes.size());
             tried[position] = node;
-            return attempt.sendTo(node, timeout);
+            Duration inline = started ? Duration.ZERO : settings.hedgeAfter();
+            started = true;
+            return attempt.sendTo(node, timeout, inline);
         }
 
         @Override
@@ -324,74 +291,59 @@ final class CoordinatorTransport {
         }
     }
 
-    private HttpRequest request(String method, String path, @Nullable String body, Endpoint node, Duration timeout) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(node.uri(path))
-                .timeout(timeout)
-                .header("User-Agent", USER_AGENT)
-                .header("Accept", "application/json, application/problem+json");
+    private NodeRequest request(
+            String method,
+            String path,
+            @Nullable String body,
+            Map<String, String> extraHeaders,
+            Endpoint node,
+            Duration timeout) {
+        Map<String, String> headers = new HashMap<>(extraHeaders);
+        headers.put("User-Agent", USER_AGENT);
+        headers.put("Accept", "application/json, application/problem+json");
         if (settings.token() != null) {
-            request.header("Authorization", "Bearer " + settings.token().get());
+            headers.put("Authorization", "Bearer " + settings.token().get());
         }
-        if (body == null) {
-            return request.method(method, BodyPublishers.noBody()).build();
+        if (body != null) {
+            headers.put("Content-Type", "application/json");
         }
-        return request.header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(body))
-                .build();
+        return new NodeRequest(node, method, node.uri(path), headers, body == null ? "" : body, timeout);
     }
 
-    private CompletableFuture<RequestResult> attempt(Endpoint node, HttpRequest request) {
+    private CompletableFuture<RequestResult> attempt(NodeRequest request, Duration inline) {
         String refusal = clusterCheck.refusal();
         return refusal == null
-                ? exchange(node, request)
+                ? exchange(request, inline)
                 : CompletableFuture.completedFuture(new RequestResult.NotDelivered(refusal));
     }
 
-    private CompletableFuture<RequestResult> exchange(Endpoint node, HttpRequest request) {
-        HttpClient client = httpClientCache.client(node);
-        // The future of sendAsync completes in the common pool, regardless of the client's executor.
-        CompletableFuture<HttpResponse<String>> call =
-                threads.call(() -> client.send(request, headers -> new BoundedBody()));
-        CompletableFuture<RequestResult> reply = call.handle((response, failure) ->
-                failure == null ? read(request, response) : failureResult(request, unwrap(failure)));
-        // A response that cannot be read, for any reason, counts as lost.
-        reply = reply.exceptionally(failure -> failureResult(request, unwrap(failure)));
+    /** Never throws, because {@link CommitGroups} takes an exception to mean that nothing was sent. */
+    private CompletableFuture<RequestResult> exchange(NodeRequest request, Duration inline) {
+        HttpCall call = new HttpCall(connections, request);
+        try {
+            NodeResponse response = call.begin(inline);
+            return response == null
+                    ? finishAsync(request, call)
+                    : CompletableFuture.completedFuture(read(request, response));
+        } catch (IOException | RuntimeException | Error e) {
+            call.close();
+            return CompletableFuture.completedFuture(call.resultOf(e));
+        }
+    }
+
+    private CompletableFuture<RequestResult> finishAsync(NodeRequest request, HttpCall call) {
+        CompletableFuture<RequestResult> running = threads.call(() -> read(request, call.finish()));
+        CompletableFuture<RequestResult> reply = running.exceptionally(call::resultOf);
         // Canceling the reply cancels the HTTP call.
-        var unused = reply.whenComplete((result, failure) -> call.cancel(true));
+        var unused = reply.whenComplete((result, failure) -> {
+            running.cancel(true);
+            call.close();
+        });
         return reply;
     }
 
-    private RequestResult read(HttpRequest request, HttpResponse<String> response) {
-        response.headers().firstValue(LeaderHeader.NAME).ifPresent(this::preferLeader);
-        return RequestResult.of(
-                response.statusCode(),
-                ProblemBody.typeOf(response),
-                response.body(),
-                request.uri().toString(),
-                retryAfter(response));
-    }
-
-    /** Coordinators send a number of seconds, at most ten. Other formats of the header are ignored. */
-    private static Duration retryAfter(HttpResponse<String> response) {
-        return response.headers()
-                .firstValue("Retry-After")
-                .filter(seconds -> seconds.matches("\\d{1,2}"))
-                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
-                .orElse(Duration.ZERO);
-    }
-
-    private static RequestResult failureResult(HttpRequest request, Throwable failure) {
-        if (failure instanceof SSLHandshakeException) {
-            // A server that did not complete the handshake has not read the request.
-            return new RequestResult.NotDelivered("no TLS connection to " + request.uri() + ": "
-                    + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
-        }
-        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException
-                ? new RequestResult.NotDelivered("no connection to " + request.uri())
-                : new RequestResult.Lost("no response from " + request.uri() + ": " + failure);
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    private RequestResult read(NodeRequest request, NodeResponse response) {
+        preferLeader(response.header(LeaderHeader.NAME));
+        return response.toResult(request.uri());
     }
 }

@@ -31,20 +31,14 @@ final class DecisionClient {
             List<BranchRequest> branches,
             Map<String, String> headers,
             RequestBudget requestBudget,
-            boolean await) {
+            CommitMode mode) {
         boolean needsVotes = branches.stream().anyMatch(branch -> branch.vote() == null);
         Duration voting = needsVotes ? requestBudget.votingTimeout() : null;
         String body = json.write(new CommitRequest(voting, branches, "decision"));
         String path = path(transaction, "commit");
-        RequestResult reply = needsVotes
-                ? transport.commit(path, body, headers, requestBudget)
-                : transport.commit(
-                        new GroupedCommit(transaction.value(), branches, headers.get(TraceParent.NAME)),
-                        path,
-                        body,
-                        headers,
-                        requestBudget,
-                        await);
+        GroupedCommit grouped =
+                needsVotes ? null : new GroupedCommit(transaction.value(), branches, headers.get(TraceParent.NAME));
+        RequestResult reply = transport.commit(grouped, path, body, headers, requestBudget, mode);
         return rejectsInstanceField(reply, branches)
                 ? new CommitReply.NothingDecided(
                         CommitReply.NothingDecided.REJECTED,

@@ -4,6 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,21 +28,22 @@ record Endpoint(URI url, @Nullable InetAddress address) {
         return URI.create((isSecure() ? withAddress() : url.toString()) + path);
     }
 
-    /**
-     * Returns where to send plain HTTP requests as if to a proxy, or null. That is the only way to choose the address
-     * and keep the Host header, and every HTTP/1.1 server accepts such requests.
-     */
-    @Nullable
-    InetSocketAddress proxyAddress() {
-        return address == null || isSecure()
-                ? null
-                : new InetSocketAddress(address, url.getPort() < 0 ? 80 : url.getPort());
+    int defaultPort() {
+        return isSecure() ? 443 : 80;
     }
 
-    /** Returns the name that the certificate is checked against if the request URI has an address instead, or null. */
-    @Nullable
+    int port() {
+        return url.getPort() < 0 ? defaultPort() : url.getPort();
+    }
+
+    /** Returns the address to connect to, which may need a name lookup. */
+    InetSocketAddress resolve() throws UnknownHostException {
+        return new InetSocketAddress(address == null ? InetAddress.getByName(url.getHost()) : address, port());
+    }
+
+    /** Returns the name or address that the certificate is checked against. */
     String serverName() {
-        return address != null && isSecure() ? url.getHost().replaceFirst("\\.$", "") : null;
+        return url.getHost().replaceAll("^\\[|[\\].]$", "");
     }
 
     /** Whether a node that announces this URL is this one. */

@@ -9,7 +9,7 @@ interface NodeSender {
 
     /**
      * Sends the request to the node. The future never completes exceptionally, and completes soon after the timeout at
-     * the latest.
+     * the latest. The first call may block until it is time to hedge.
      */
     CompletableFuture<RequestResult> send(int node, Duration timeout);
 

@@ -35,18 +35,13 @@ public final class PollClient {
         });
     }
 
-    /** Ends the polls in progress. */
-    public void abort() {
-        transport.abortBlocking();
-    }
-
     /** Returns the number of coordinators. */
     public int nodeCount() {
         return transport.nodeCount();
     }
 
     /**
-     * Sends one poll on the calling thread.
+     * Sends one poll on the calling thread. An interrupt ends it.
      *
      * @throws IOException if the poll failed; it may have arrived
      */
@@ -61,8 +56,8 @@ public final class PollClient {
         try {
             Duration limit =
                     Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
-            BlockingConnections.Response response =
-                    transport.sendOnce(nodeOffset, PollRequest.PATH, Json.wire().writeBytes(request), limit);
+            NodeResponse response =
+                    transport.sendOnce(nodeOffset, PollRequest.PATH, Json.wire().write(request), limit);
             if (response.status() != 200) {
                 String line = response.body().replaceAll("\\s+", " ");
                 throw new IOException("status " + response.status() + " "

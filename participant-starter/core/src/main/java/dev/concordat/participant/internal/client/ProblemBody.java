@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.client;
 
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
-import java.net.http.HttpResponse;
 import java.util.Locale;
 
 /** Reads the problem type (RFC 9457) from an error response. Stateless and thread-safe. */
@@ -11,10 +10,6 @@ final class ProblemBody {
     private static final String MEDIA_TYPE = "application/problem+json";
 
     private ProblemBody() {}
-
-    static String typeOf(HttpResponse<String> response) {
-        return typeOf(response.headers().firstValue("Content-Type").orElse(""), response.body());
-    }
 
     /** Returns the {@code type}; empty if the body is not a problem document, has no type, or is malformed. */
     static String typeOf(String contentType, String body) {

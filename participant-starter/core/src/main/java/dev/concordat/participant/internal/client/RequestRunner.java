@@ -63,8 +63,13 @@ final class RequestRunner {
 
     private Step execute(Step step) throws InterruptedException {
         if (step instanceof Step.Send send) {
+            long start = System.nanoTime();
             send(send);
-            return plan.onSent(System.nanoTime());
+            // Sending may already have waited for the response.
+            Step next = plan.onSent(start);
+            return next instanceof Step.Await await
+                    ? new Step.Await(await.nanos() - (System.nanoTime() - start))
+                    : next;
         }
         if (step instanceof Step.Backoff backOff) {
             TimeUnit.MILLISECONDS.sleep(backOff.millis());

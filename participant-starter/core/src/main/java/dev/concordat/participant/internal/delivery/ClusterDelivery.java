@@ -116,7 +116,7 @@ final class ClusterDelivery {
         }
     }
 
-    private boolean isPolling() {
+    boolean isPolling() {
         return registrationKind == Kind.POLLING;
     }
 

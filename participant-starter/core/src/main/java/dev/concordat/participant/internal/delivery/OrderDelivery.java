@@ -130,6 +130,11 @@ public final class OrderDelivery {
         return deliveryFor(ownBranches).commitOwn(ownBranches, timeout);
     }
 
+    /** Returns the channel on which this instance polls for the orders of these branches; null if it does not poll. */
+    public @Nullable String channelFor(List<BranchKey> ownBranches) {
+        return deliveryFor(ownBranches).isPolling() ? settings.channel() : null;
+    }
+
     private ClusterDelivery deliveryFor(List<BranchKey> branches) {
         String cluster = branches.get(0).cluster();
         return cluster == null ? defaultDelivery : byCluster.getOrDefault(cluster, defaultDelivery);

@@ -43,7 +43,7 @@ final class OrderExecutor {
     private static final int MAX_SHARED = 10_000;
     private static final int MAX_DETAIL = 500;
 
-    /** The order follows the decision within milliseconds. A later one checks the evidence in the database. */
+    /** The order follows the decision within about 100 ms. A later one checks the evidence in the database. */
     private static final Duration SHARED_COMMIT_TTL = Duration.ofSeconds(1);
 
     private final PhaseTwo phaseTwo;
@@ -54,7 +54,11 @@ final class OrderExecutor {
             new ExpiringCache<>(MAX_SHARED, SHARED_COMMIT_TTL, System::nanoTime);
 
     /** A commit that the first of two threads executes. */
-    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<OrderResult> result) {}
+    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<OrderResult> result) {
+        SharedCommit() {
+            this(new AtomicBoolean(), new CompletableFuture<>());
+        }
+    }
 
     /**
      * Creates an executor.
@@ -70,11 +74,13 @@ final class OrderExecutor {
 
     /** Notes that this instance is about to request the commit of these branches of its own. */
     void expectOwnCommit(List<BranchKey> branches) {
-        branches.forEach(key -> shared.put(key, new SharedCommit(new AtomicBoolean(), new CompletableFuture<>())));
+        branches.forEach(key -> shared.put(key, new SharedCommit()));
     }
 
     /** Commits branches of a transaction that is decided; returns whether all of them are committed within the time. */
     boolean commitOwn(List<BranchKey> branches, Duration timeout) {
+        // The decision may have taken most of the time to live.
+        branches.forEach(key -> shared.put(key, shared.get(key).orElseGet(SharedCommit::new)));
         return commit(branches, ownBranches -> phaseTwo.execute(Order.COMMIT, ownBranches, timeout), timeout)
                 .values()
                 .stream()

@@ -105,7 +105,6 @@ final class OrderPoller {
             }
         } finally {
             threads.values().forEach(Thread::interrupt);
-            client.abort();
         }
     }
 

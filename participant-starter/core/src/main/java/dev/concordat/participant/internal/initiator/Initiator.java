@@ -204,11 +204,18 @@ final class Initiator {
                                 .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
                                 .count()
                         == ownKeys.size();
+        String finisher = ownCommit != null && soleWriter ? ownCommit.channel() : null;
         long startNanos = System.nanoTime();
         CommitReply reply = NO_REPLY;
         try {
             reply = coordinators(scope)
-                    .commit(scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !soleWriter);
+                    .commit(
+                            scope.transaction(),
+                            branches,
+                            settings.decisionBudget(),
+                            scope.timeLeft(),
+                            !soleWriter,
+                            finisher);
         } finally {
             boolean tooLarge = reply instanceof CommitReply.NothingDecided nothing
                     && nothing.reason().equals(AbortHeader.TOO_LARGE);

@@ -22,5 +22,10 @@ public interface OwnBranches {
 
         /** Commits the branches; returns whether all of them were committed within the time. */
         boolean run(Duration timeout);
+
+        /** Returns the poll channel on which this instance confirms the commits from memory; null if it does not poll. */
+        default @Nullable String channel() {
+            return null;
+        }
     }
 }

@@ -17,8 +17,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,13 +94,9 @@ class DnsNodesTest {
         serve("127.0.0.3", CA.issue("n3").sslContext(CA));
         CoordinatorSettings settings = settings("https");
         Endpoint node = new Endpoint(URI.create("https://other.test:" + port), InetAddress.getByName("127.0.0.3"));
-        HttpRequest request = HttpRequest.newBuilder(node.uri("/")).build();
+        NodeConnections connections = new NodeConnections(settings, new ClientThreads());
 
-        assertThatThrownBy(() -> new HttpClientCache(settings)
-                        .client(node)
-                        .send(request, HttpResponse.BodyHandlers.discarding()))
-                .isInstanceOf(SSLHandshakeException.class);
-        assertThatThrownBy(() -> new BlockingConnections(settings).post(node, request, new byte[1], BUDGET))
+        assertThatThrownBy(() -> connections.open(node, System.nanoTime() + BUDGET.toNanos()))
                 .isInstanceOf(SSLHandshakeException.class);
     }
 
@@ -111,7 +105,7 @@ class DnsNodesTest {
     }
 
     private static String poll(CoordinatorTransport transport, int nodeOffset) throws IOException {
-        return transport.sendOnce(nodeOffset, "/v1/polls", new byte[1], BUDGET).body();
+        return transport.sendOnce(nodeOffset, "/v1/polls", "{}", BUDGET).body();
     }
 
     private CoordinatorTransport transport(String scheme) {

@@ -1,0 +1,115 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.TlsFailure;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one request, at most once, and reads its response. It never resends: if the node had decided and died, the
+ * failed reconnection would make a commit appear undelivered (S23). One thread may begin the call and another finish
+ * it. Only {@link #close} is thread-safe.
+ */
+final class HttpCall {
+
+    /** A request of this size fits into the send buffer, so writing it cannot block. */
+    private static final int MAX_INLINE_LENGTH = 8_192;
+
+    private final NodeConnections pool;
+    private final NodeRequest request;
+    private final long deadline;
+    private final AtomicReference<@Nullable NodeConnection> connection = new AtomicReference<>();
+
+    /** Set before the first byte is written. */
+    private @Nullable ResponseReader reader;
+
+    private long readDeadline;
+    private boolean newConnection;
+
+    HttpCall(NodeConnections pool, NodeRequest request) {
+        this.pool = pool;
+        this.request = request;
+        this.deadline = System.nanoTime() + request.timeout().toNanos();
+    }
+
+    /**
+     * Executes as much of the call as is possible within the limit. That excludes connecting, because a name lookup has no timeout.
+     *
+     * @return null if {@link #finish} or {@link #close} must follow
+     */
+    @Nullable
+    NodeResponse begin(Duration limit) throws IOException {
+        boolean inline = !limit.isZero() && request.body().length() <= MAX_INLINE_LENGTH;
+        NodeConnection idle = inline ? pool.reuse(request.node()) : null;
+        if (idle == null) {
+            return null;
+        }
+        long now = System.nanoTime();
+        try {
+            return receive(send(idle), now + Math.min(limit.toNanos(), deadline - now));
+        } catch (SocketTimeoutException slow) {
+            return null;
+        }
+    }
+
+    /** Executes the call, or the rest of it. */
+    NodeResponse finish() throws IOException {
+        try {
+            return receive(reader == null ? send(connect()) : reader, deadline);
+        } finally {
+            close();
+        }
+    }
+
+    private NodeConnection connect() throws IOException {
+        NodeConnection idle = pool.reuse(request.node());
+        newConnection = idle == null;
+        return idle == null ? pool.open(request.node(), deadline) : idle;
+    }
+
+    private ResponseReader send(NodeConnection open) throws IOException {
+        connection.set(open);
+        reader = new ResponseReader((into, offset, length) -> open.read(into, offset, length, readDeadline));
+        open.write(request);
+        return reader;
+    }
+
+    private NodeResponse receive(ResponseReader from, long until) throws IOException {
+        readDeadline = until;
+        NodeResponse response = from.read();
+        NodeConnection reusable = response.keepAlive() ? connection.getAndSet(null) : null;
+        if (reusable != null) {
+            pool.release(reusable);
+        }
+        close();
+        return response;
+    }
+
+    /** Classifies a failure of this call. After the first byte, the node may have executed the request. */
+    RequestResult resultOf(Throwable failure) {
+        if (failure instanceof SSLHandshakeException && (reader == null || isCertificateRejection(failure))) {
+            return new RequestResult.NotDelivered("no TLS connection to " + request.uri() + ": "
+                    + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
+        }
+        return reader == null && failure instanceof IOException
+                ? new RequestResult.NotDelivered("no connection to " + request.uri())
+                : new RequestResult.Lost("no response from " + request.uri() + ": " + failure);
+    }
+
+    /** With TLS 1.3 the server's handshake alert arrives after the request was written. The server has not read it. */
+    private boolean isCertificateRejection(Throwable failure) {
+        return newConnection && String.valueOf(failure.getMessage()).contains("Received fatal alert");
+    }
+
+    /** Closes the connection, unless it is back in the pool. */
+    void close() {
+        NodeConnection open = connection.getAndSet(null);
+        if (open != null) {
+            open.close();
+        }
+    }
+}

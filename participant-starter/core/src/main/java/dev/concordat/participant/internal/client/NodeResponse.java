@@ -1,0 +1,34 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.RequestResult;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * An HTTP response from a coordinator, or from a proxy in front of it.
+ *
+ * @param headers the values by name in lower case
+ * @param keepAlive whether the connection can carry another request
+ */
+record NodeResponse(int status, Map<String, String> headers, String body, boolean keepAlive) {
+
+    /** Returns the value of a header; empty if it is absent. */
+    String header(String name) {
+        return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    }
+
+    RequestResult toResult(URI sender) {
+        return RequestResult.of(
+                status, ProblemBody.typeOf(header("Content-Type"), body), body, sender.toString(), retryAfter());
+    }
+
+    /** Coordinators send a number of seconds, at most ten. Other formats of the header are ignored. */
+    private Duration retryAfter() {
+        String seconds = header("Retry-After");
+        return !seconds.isEmpty() && seconds.matches("\\d{1,2}")
+                ? Duration.ofSeconds(Long.parseLong(seconds))
+                : Duration.ZERO;
+    }
+}
