@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -30,8 +31,13 @@ final class Concordat implements Subject {
 
     /** Starts the application. The coordinators are shared, and their creator closes them. */
     Concordat(Database first, Database second, Coordinators coordinators) {
+        this("both", first, second, coordinators);
+    }
+
+    private Concordat(String name, Database first, Database second, Coordinators coordinators) {
         this.coordinators = coordinators;
         this.context = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
                 .initializers(newContext -> {
                     GenericApplicationContext beans = (GenericApplicationContext) newContext;
                     beans.registerBean("first", HikariDataSource.class, () -> Pools.of(first));
@@ -39,12 +45,16 @@ final class Concordat implements Subject {
                 })
                 .run(
                         "--spring.main.banner-mode=off",
-                        "--spring.application.name=both",
-                        "--server.port=0",
+                        "--spring.application.name=" + name,
                         "--concordat.coordinator.urls=" + coordinators.urls());
         this.globalTemplate = context.getBean(GlobalTransactionTemplate.class);
         this.first = new LocalDatabase(context.getBean("first", DataSource.class));
         this.second = new LocalDatabase(context.getBean("second", DataSource.class));
+    }
+
+    /** Starts an application under a participant name of its own, so that it leaves the branches of another alone. */
+    static Concordat named(String name, Database first, Database second, Coordinators coordinators) {
+        return new Concordat(name, first, second, coordinators);
     }
 
     /** An application with the starter and nothing else. */

@@ -89,11 +89,11 @@ public final class Coordinators implements Subjects.Processes {
                 .getPort();
     }
 
-    List<URI> addresses() {
+    public List<URI> addresses() {
         return nodes.stream().map(JavaProcess::url).toList();
     }
 
-    String urls() {
+    public String urls() {
         return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
     }
 

@@ -67,6 +67,14 @@ final class HttpCalls implements Subject {
         this.rest = context.getBean(RestClient.Builder.class).build();
     }
 
+    static HttpCalls local(Services services, Coordinators coordinators) {
+        return new HttpCalls(services, coordinators, Kind.LOCAL);
+    }
+
+    static HttpCalls prepared(Services services, Coordinators coordinators) {
+        return new HttpCalls(services, coordinators, Kind.PREPARED);
+    }
+
     /** The initiating application, which has no database. */
     @SpringBootConfiguration
     @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)

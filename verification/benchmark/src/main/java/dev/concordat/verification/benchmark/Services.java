@@ -19,19 +19,21 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 
 /** Two banks, each a process with a database of its own. */
-final class Services implements Subjects.Processes {
+public final class Services implements Subjects.Processes {
 
     /**
      * The options of all measured JVMs, including coordinators: the defaults, except for a collector that suits few
      * cores. Compiler threads get a higher priority where the system allows it, for example as root. Among so many busy
-     * threads, compilation would otherwise take many minutes.
+     * threads, compilation would otherwise take many minutes. {@code -Dbenchmark.defaults} leaves out this tuning.
      */
-    static final List<String> OPTIONS = List.of(
-            "-XX:+UseSerialGC",
-            "-Xmx512m",
-            "-XX:ThreadPriorityPolicy=1",
-            "-XX:CompilerThreadPriority=-15",
-            "--enable-native-access=ALL-UNNAMED");
+    static final List<String> OPTIONS = Boolean.getBoolean("benchmark.defaults")
+            ? List.of()
+            : List.of(
+                    "-XX:+UseSerialGC",
+                    "-Xmx512m",
+                    "-XX:ThreadPriorityPolicy=1",
+                    "-XX:CompilerThreadPriority=-15",
+                    "--enable-native-access=ALL-UNNAMED");
 
     private final ProcessReaper reaper;
     private final List<JavaProcess> banks;
@@ -99,15 +101,15 @@ final class Services implements Subjects.Processes {
         return handles;
     }
 
-    URI first() {
+    public URI first() {
         return banks.getFirst().url();
     }
 
-    URI second() {
+    public URI second() {
         return banks.getLast().url();
     }
 
-    Map<String, ProcessHandle> processes() {
+    public Map<String, ProcessHandle> processes() {
         return handles("service", banks);
     }
 

@@ -40,7 +40,7 @@ public record Settings(List<Integer> callers, int rounds, Duration slice, Durati
                 listProperty("benchmark.subjects", "").toList());
     }
 
-    private static Stream<String> listProperty(String property, String defaultValue) {
+    static Stream<String> listProperty(String property, String defaultValue) {
         return Stream.of(System.getProperty(property, defaultValue).split(","))
                 .map(String::strip)
                 .filter(word -> !word.isEmpty());

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The measurements from running one subject for a few seconds.
@@ -90,6 +91,7 @@ record Slice(
         private long failed;
 
         Caller run(Subject subject, long deadline) {
+            Thread.currentThread().setContextClassLoader(subject.getClass().getClassLoader());
             long now = System.nanoTime();
             while (now < deadline) {
                 long before = now;
@@ -98,7 +100,9 @@ record Slice(
                     now = System.nanoTime();
                     times.add(now - before);
                 } catch (Exception e) {
-                    failed++;
+                    if (failed++ == 0) {
+                        LoggerFactory.getLogger(Slice.class).warn("A transfer failed, problem={}", e.toString());
+                    }
                     now = System.nanoTime();
                 }
             }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** An implementation under benchmark that moves money between two databases. Thread-safe. */
-interface Subject extends AutoCloseable {
+public interface Subject extends AutoCloseable {
 
     /** Moves one unit from an account in the first database to one in the second, and returns when both show it. */
     void transfer(int from, int to) throws Exception;

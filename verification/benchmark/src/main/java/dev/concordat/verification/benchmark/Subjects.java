@@ -31,6 +31,13 @@ final class Subjects implements AutoCloseable {
         }
     }
 
+    /** Starts the subject only if the settings name it. */
+    void addIfSelected(String name, Supplier<Subject> subject) {
+        if (settings.subjects().contains(name)) {
+            add(name, subject);
+        }
+    }
+
     /** Returns the processes, which only some subjects need, and stops them after the subjects. */
     <T extends Processes> T register(T processes) {
         owned.add(processes);

@@ -27,11 +27,15 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
 
     /** Returns the throughput relative to the first subject, as the median of the per-round ratios. */
     double share(String subject) {
+        return ratio(subject, Slice::perSecond);
+    }
+
+    private double ratio(String subject, ToDoubleFunction<Slice> metric) {
         List<Slice> first = slices.values().iterator().next();
         List<Slice> subjectSlices = slices.getOrDefault(subject, List.of());
         double[] shares = new double[subjectSlices.size()];
         for (int i = 0; i < shares.length; i++) {
-            shares[i] = subjectSlices.get(i).perSecond() / first.get(i).perSecond();
+            shares[i] = metric.applyAsDouble(subjectSlices.get(i)) / metric.applyAsDouble(first.get(i));
         }
         Arrays.sort(shares);
         return shares[shares.length / 2];
@@ -40,16 +44,17 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
     String markdown() {
         StringBuilder text = new StringBuilder("### " + title + ", " + callers + (callers == 1 ? " caller" : " callers")
                 + "\n\n"
-                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms per transfer | by process | JIT share of the JVMs"
+                + "| | transfers/s | share | p50 ms | p50 ratio | p99 ms | CPU ms per transfer | by process | JIT share of the JVMs"
                 + " | database flushes | failed |\n"
-                + "|---|---|---|---|---|---|---|---|---|---|\n");
+                + "|---|---|---|---|---|---|---|---|---|---|---|\n");
         slices.forEach((subject, subjectSlices) -> text.append(String.format(
                 Locale.ROOT,
-                "| %s | %.0f | %.2f | %.1f | %.1f | %.2f | %s | %.0f %% | %.2f | %d |%n",
+                "| %s | %.0f | %.2f | %.2f | %.2f | %.1f | %.2f | %s | %.0f %% | %.2f | %d |%n",
                 subject,
                 perSecond(subject),
                 share(subject),
                 median(subjectSlices, Slice::median),
+                ratio(subject, Slice::median),
                 median(subjectSlices, Slice::p99),
                 median(subjectSlices, Table::cpu),
                 cpuByProcess(subjectSlices),

@@ -17,7 +17,8 @@ final class SocketServer implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    private Socket accepted = new Socket(); private Socket connection = accepted;
+    private Socket accepted = new Socket();
+    private Socket connection = accepted;
 
     SocketServer() throws IOException {
         listener.setSoTimeout(TIMEOUT_MILLIS);
@@ -28,7 +29,9 @@ final class SocketServer implements AutoCloseable {
     }
 
     Socket accept() throws IOException {
-        accepted.close(); accepted = listener.accept(); connection = accepted;
+        accepted.close();
+        accepted = listener.accept();
+        connection = accepted;
         connection.setSoTimeout(TIMEOUT_MILLIS);
         return connection;
     }
