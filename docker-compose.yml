@@ -9,13 +9,13 @@ x-coordinator: &coordinator
   mem_limit: 1g
   restart: unless-stopped
   healthcheck: &healthy
+    # One shell command, because Podman 4 splits the arguments of CMD at spaces, and the check would always pass.
     test:
-      - CMD
-      - bash
-      - -c
+      - CMD-SHELL
       - >-
-        exec 3<>/dev/tcp/127.0.0.1/$$SERVER_PORT &&
-        printf 'GET /actuator/health/readiness HTTP/1.0\r\n\r\n' >&3 && head -n 1 <&3 | grep -q ' 200'
+        bash -c "exec 3<>/dev/tcp/127.0.0.1/$$SERVER_PORT &&
+        printf 'GET /actuator/health/readiness HTTP/1.0\r\n\r\n' >&3 && head -n 1 <&3 | grep -q ' 200'"
+    start_period: 5m
     interval: 5s
     timeout: 3s
     retries: 30

@@ -2,6 +2,7 @@ package dev.concordat.verification.kit;
 
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -23,8 +24,9 @@ class CoordinatorImageIT extends Shop.OnPostgres {
                     System.getProperty("test.coordinator-image", "concordat-coordinator"))
             .withEnv("SERVER_ADDRESS", "0.0.0.0")
             .withEnv("CONCORDAT_SECURITY_TOKEN", "token-of-the-image-test")
+            .withEnv("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
             .withExposedPorts(8700)
-            .waitingFor(Wait.forHttp("/actuator/health/readiness"));
+            .waitingFor(Wait.forHttp("/actuator/health/readiness").withStartupTimeout(Duration.ofMinutes(4)));
 
     @Test
     void commitsThroughTheContainer(@Autowired Shop.Orders orders, @Autowired JdbcClient jdbc) {
