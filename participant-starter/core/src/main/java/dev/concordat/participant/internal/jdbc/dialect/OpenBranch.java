@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -92,6 +93,14 @@ public interface OpenBranch {
 
     /** Writes the fence row and prepares the transaction. Prepares nothing if the row could not be written. */
     void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException;
+
+    /** Writes the fence row with this key and commits the transaction. Commits nothing if the row could not be written. */
+    void commitOnePhase(Connection connection, BranchKey fenceKey, VoteContext context) throws SQLException;
+
+    /** Whether a lock wait was reported to the coordinators, which may abort the transaction to break a deadlock. */
+    default boolean hasReportedWait() {
+        return false;
+    }
 
     /** Rolls back the transaction unless it may be prepared. */
     void rollBack(Connection connection) throws SQLException;

@@ -48,7 +48,7 @@ final class XaBranch implements OpenBranch {
     private enum Phase {
         NONE,
         ACTIVE,
-        /** The transaction may be prepared, so this session must not roll it back. */
+        /** The transaction may be prepared or committed, so this session must not roll it back. */
         IN_DOUBT
     }
 
@@ -219,34 +219,49 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void prepare(Connection connection, Gid gid, VoteContext context) throws SQLException {
-        List<String> writes = new ArrayList<>();
-        conversation.unmark().ifPresent(writes::add);
-        writes.add(database.fence().insertWork(gid.owner(), key));
-        context.prepare(gid, () -> {
-            try {
-                sendPrepare(connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
-            } catch (SQLException e) {
-                if (phase != Phase.ACTIVE
-                        || MySqlErrors.of(e) != MySqlErrors.SIGNAL
-                        || !temporaryTables.wereUsed(connection, driver.session())) {
-                    throw e;
-                }
-                temporaryTables.requireNoOtherCause(key);
-                sendPrepare(connection, writes, false, context);
-            }
-        });
-        transitionTo(Phase.NONE);
+        context.prepare(gid, () -> end(connection, key, xa::prepare, context));
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
             ConnectionCleanup.discard(connection);
         }
     }
 
-    private void sendPrepare(Connection connection, List<String> writes, boolean checkEngines, VoteContext context)
+    @Override
+    public void commitOnePhase(Connection connection, BranchKey fenceKey, VoteContext context) throws SQLException {
+        end(connection, fenceKey, xa::commitOnePhase, context);
+    }
+
+    /** The statements that prepare or commit the transaction. */
+    @FunctionalInterface
+    private interface Ending {
+        void send(Connection connection, List<String> writes, boolean checkEngines) throws SQLException;
+    }
+
+    private void end(Connection connection, BranchKey fenceKey, Ending ending, VoteContext context)
+            throws SQLException {
+        List<String> writes = new ArrayList<>();
+        conversation.unmark().ifPresent(writes::add);
+        writes.add(database.fence().insertWork(start.owner(), fenceKey));
+        try {
+            send(ending, connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
+        } catch (SQLException e) {
+            if (phase != Phase.ACTIVE
+                    || MySqlErrors.of(e) != MySqlErrors.SIGNAL
+                    || !temporaryTables.wereUsed(connection, driver.session())) {
+                throw e;
+            }
+            temporaryTables.requireNoOtherCause(key);
+            send(ending, connection, writes, false, context);
+        }
+        transitionTo(Phase.NONE);
+    }
+
+    private void send(
+            Ending ending, Connection connection, List<String> writes, boolean checkEngines, VoteContext context)
             throws SQLException {
         transitionTo(Phase.IN_DOUBT);
         try {
-            xa.prepare(connection, writes, checkEngines);
+            ending.send(connection, writes, checkEngines);
         } catch (SQLException e) {
             if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
                 ConnectionCleanup.discard(connection);

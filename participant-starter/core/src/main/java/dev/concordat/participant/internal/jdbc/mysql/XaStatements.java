@@ -48,11 +48,25 @@ final class XaStatements {
      * @param checkEngines whether to fail after a write to a non-transactional table; costs MySQL two more round trips
      */
     void prepare(Connection connection, List<String> writes, boolean checkEngines) throws SQLException {
+        end(
+                connection,
+                writes,
+                checkEngines,
+                (mariaDb ? "set statement pseudo_slave_mode = 1 for " : "") + "xa prepare " + xid);
+    }
+
+    /** Like {@link #prepare}, but commits the transaction. */
+    void commitOnePhase(Connection connection, List<String> writes, boolean checkEngines) throws SQLException {
+        end(connection, writes, checkEngines, "xa commit " + xid + " one phase");
+    }
+
+    private void end(Connection connection, List<String> writes, boolean checkEngines, String command)
+            throws SQLException {
         if (mariaDb) {
             List<String> statements = new ArrayList<>(checkEngines ? ENGINE_CHECK : List.of());
             statements.addAll(writes);
             statements.add("xa end " + xid);
-            statements.add("set statement pseudo_slave_mode = 1 for xa prepare " + xid);
+            statements.add(command);
             MySqlDatabase.execute(connection, compound(statements));
             return;
         }
@@ -63,7 +77,7 @@ final class XaStatements {
             MySqlDatabase.update(connection, write);
         }
         MySqlDatabase.execute(connection, "xa end " + xid);
-        MySqlDatabase.execute(connection, "xa prepare " + xid);
+        MySqlDatabase.execute(connection, command);
     }
 
     private static void requireTransactional(Connection connection) throws SQLException {

@@ -181,10 +181,26 @@ final class PostgresBranch implements OpenBranch {
         if (driver.state() == DriverView.State.IDLE) {
             throw context.onEndedExternally();
         }
-        String lockTimeoutSql = maySetLockTimeout || unwrapped
+        prepare.prepare(connection, gid, lockTimeoutSql(), context);
+    }
+
+    @Override
+    public void commitOnePhase(Connection connection, BranchKey fenceKey, VoteContext context) throws SQLException {
+        if (driver.state() == DriverView.State.IDLE) {
+            throw context.onEndedExternally();
+        }
+        prepare.commitOnePhase(connection, fenceKey, lockTimeoutSql());
+    }
+
+    @Override
+    public boolean hasReportedWait() {
+        return statementWait.wasReported();
+    }
+
+    private String lockTimeoutSql() {
+        return maySetLockTimeout || unwrapped
                 ? GuardedPrepare.setLockTimeoutIfUnset(defaultLockTimeout)
                 : GuardedPrepare.setLockTimeout(defaultLockTimeout);
-        prepare.prepare(connection, gid, lockTimeoutSql, context);
     }
 
     @Override

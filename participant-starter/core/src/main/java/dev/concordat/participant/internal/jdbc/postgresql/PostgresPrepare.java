@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
@@ -10,7 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 
-/** Sends PREPARE TRANSACTION for one branch, under the role of phase two. */
+/** Sends PREPARE TRANSACTION or a one-phase COMMIT for one branch, under the role of phase two. */
 final class PostgresPrepare {
 
     private final BranchStart start;
@@ -36,6 +37,18 @@ final class PostgresPrepare {
                     () -> execute(statement, GuardedPrepare.sql(gid, lockTimeoutSql, fence.get(), roleResetSql())));
             if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !context.isPrepared(gid)) {
                 throw PostgresRefusals.notReplicated(start.key());
+            }
+        }
+    }
+
+    /** Commits with the fence row, in one round trip. */
+    void commitOnePhase(Connection connection, BranchKey fenceKey, String lockTimeoutSql) throws SQLException {
+        String insert = fence.get().insertWork(start.owner(), fenceKey);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(GuardedPrepare.guard(lockTimeoutSql, roleResetSql(), insert) + "; commit");
+            if (ReplicationBarrier.mayHaveBeenCanceled(statement)) {
+                throw new SQLException(
+                        "The wait for the synchronous standby may have been canceled", PostgresStates.QUERY_CANCELED);
             }
         }
     }

@@ -25,6 +25,7 @@ final class StatementWait {
     private final long openedAt = System.nanoTime();
     private volatile boolean applicationTimeout;
     private volatile boolean unwrapped;
+    private volatile boolean reported;
     private @Nullable Statement running;
     private long changedAt = System.nanoTime();
     private @Nullable CancelReason cancelReason;
@@ -175,5 +176,14 @@ final class StatementWait {
                         + " transaction with prepare = ON_REQUEST (concordat.prepare=on-request), so"
                         + " that later calls continue in the same local transaction",
                 e);
+    }
+
+    /** Records that a lock wait is about to be reported to the coordinators. */
+    void markReported() {
+        reported = true;
+    }
+
+    boolean wasReported() {
+        return reported;
     }
 }

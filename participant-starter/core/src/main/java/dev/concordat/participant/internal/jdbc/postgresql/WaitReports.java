@@ -75,6 +75,11 @@ final class WaitReports {
                 blockedBySessions.isEmpty() ? Map.of() : locks.blockingSessions(blockedBySessions);
         List<WaitsRequest.Wait> edges = new ArrayList<>();
         for (LockWaitWatchdog.SlowStatement statement : slow) {
+            // Marked before the stamp is checked, so that the branch's commit sees the mark of every reported wait.
+            if (observed.stream()
+                    .anyMatch(wait -> wait.backend() == statement.branch().backend())) {
+                statement.branch().markReported();
+            }
             // A statement that has ended since the stamp was taken may not be the one that was observed.
             if (statement.branch().stamp() != statement.stamp()) {
                 continue;

@@ -1,0 +1,37 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A transaction whose wait the coordinators know can be a deadlock's victim, so it must not commit in one phase. */
+class ReportedWaitTest {
+
+    private static StatementWait branch(int backend) {
+        TransactionId id = TransactionId.of(backend, new byte[TransactionId.RANDOM_BYTES]);
+        return new StatementWait(new BranchKey(id, new BranchId("1"), null), backend, Duration.ZERO);
+    }
+
+    @Test
+    void marksOnlyTheBranchThatWaitsForALock() {
+        List<StatementWait> open = List.of(branch(1), branch(2));
+        WaitReports reports =
+                new WaitReports(mock(), new DatabaseIdentity("server", 1, 1), mock(), (statement, reason) -> {});
+
+        reports.send(
+                open.stream()
+                        .map(branch -> new LockWaitWatchdog.SlowStatement(branch, branch.stamp()))
+                        .toList(),
+                List.of(new LockInspector.Wait(1, Duration.ZERO, null, null)),
+                open);
+
+        assertThat(open).map(StatementWait::wasReported).containsExactly(true, false);
+    }
+}
