@@ -10,6 +10,8 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
 
     @Override
     public TransactionId id() {
+        // The application may send the id to a process that enlists, aborts or queries the transaction.
+        scope.branches().requireTwoPhaseCommit();
         return scope.transaction();
     }
 

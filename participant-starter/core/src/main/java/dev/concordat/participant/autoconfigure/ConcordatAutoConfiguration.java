@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.InitiatorSettings;
+import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.initiator.UnconfiguredTransactionTemplate;
@@ -40,7 +41,8 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
-@Import({DiscoveryConfiguration.class, LockConfiguration.class, ClustersConfiguration.class})
+@Import({OnePhaseConfiguration.class, DiscoveryConfiguration.class, LockConfiguration.class, ClustersConfiguration.class
+})
 class ConcordatAutoConfiguration {
 
     @Bean
@@ -85,6 +87,7 @@ class ConcordatAutoConfiguration {
             ObjectProvider<EnlistmentStatus> enlistmentStatus,
             ObjectProvider<PlatformTransactionManager> managers,
             IncompleteCommits incomplete,
+            OnePhaseCommits onePhase,
             ObjectProvider<OwnBranches> ownBranches,
             TransactionLocks locks) {
         if (identity.missingSetting() != null) {
@@ -109,6 +112,7 @@ class ConcordatAutoConfiguration {
                         () -> managers.stream().toList(),
                         incomplete,
                         SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
+                .withOnePhase(onePhase)
                 .withLocks(locks);
     }
 

@@ -1,14 +1,19 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
+import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Locale;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
 /** Registers the meters of an initiator, which need no database. */
@@ -26,5 +31,20 @@ class InitiatorMetricsAutoConfiguration {
                 .tag("participant", participant)
                 .register(registry)
                 .increment());
+    }
+
+    @Bean
+    @ConditionalOnProperty("concordat.one-phase-commit")
+    @ConditionalOnMissingBean(name = "concordatOnePhaseMeters")
+    MeterBinder concordatOnePhaseMeters(OnePhaseCommits commits) {
+        ParticipantMetric metric = ParticipantMetric.ONE_PHASE_COMMITS;
+        return registry -> {
+            for (OnePhaseOutcome outcome : OnePhaseOutcome.values()) {
+                FunctionCounter.builder(metric.getName(), commits, source -> source.count(outcome))
+                        .description(metric.description())
+                        .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                        .register(registry);
+            }
+        };
     }
 }

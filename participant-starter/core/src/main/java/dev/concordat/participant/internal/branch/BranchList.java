@@ -43,6 +43,19 @@ record BranchList(
         return prepared + held.size() > Limits.MAX_BRANCHES;
     }
 
+    /** Whether every other branch has ended without work that a commit would need, or has joined this one. */
+    boolean hasWorkOnlyIn(BranchId only) {
+        for (Map.Entry<BranchId, RegisteredBranch> branch : branches.entrySet()) {
+            RegisteredBranch state = branch.getValue();
+            if (state instanceof Missing
+                    || (!branch.getKey().equals(only)
+                            && state.mayBePreparedAt(self).isPresent())) {
+                return false;
+            }
+        }
+        return held.requests().stream().allMatch(request -> request.branch().equals(only.value()));
+    }
+
     /** Returns the entries that a participant reports to its caller in a successful response. */
     List<Entry> successEntries() {
         List<Entry> entries = new ArrayList<>();

@@ -39,6 +39,7 @@ public final class BranchRegistry {
 
     private int workCount;
     private boolean decisionRequired;
+    private boolean twoPhaseRequired;
     private volatile boolean locked;
 
     private BranchRegistry(@Nullable BranchId ownBranch, ParticipantName self, boolean toleratesLostCalls) {
@@ -115,6 +116,7 @@ public final class BranchRegistry {
 
     /** Assigns a branch id to a call to another participant. */
     public synchronized BranchId openCall() {
+        twoPhaseRequired = true;
         return lifecycle.openCall();
     }
 
@@ -248,6 +250,25 @@ public final class BranchRegistry {
      */
     public synchronized void requireDecision() {
         decisionRequired = true;
+    }
+
+    /** Rules out a one-phase commit, because another process may know the id or more work will follow. */
+    public synchronized void requireTwoPhaseCommit() {
+        twoPhaseRequired = true;
+    }
+
+    /**
+     * Seals the registry if this open or held branch has all the work and no other process can decide the transaction.
+     * The branch then needs no decision, and the caller commits it. Changes nothing if it returns false.
+     */
+    public synchronized boolean trySealForOnePhase(BranchId branch) {
+        boolean local = ownBranch == null && !twoPhaseRequired && !decisionRequired && !locked;
+        if (!local || isSealed() || causes.first().isPresent() || hasMissingWork() || !list().hasWorkOnlyIn(branch)) {
+            return false;
+        }
+        localResults.recordHeldVote(branch, Vote.READ_ONLY, null);
+        seal();
+        return true;
     }
 
     /** Records that a transaction lock was acquired in this context. The response reports it to the caller. */

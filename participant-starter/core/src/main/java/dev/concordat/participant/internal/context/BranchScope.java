@@ -43,6 +43,7 @@ public final class BranchScope {
     private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
     private final OpenTasks tasks = new OpenTasks();
     private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
+    private volatile @Nullable OnePhaseCommit onePhase;
     private volatile boolean hasRead;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile boolean lockedByCaller;
@@ -193,6 +194,16 @@ public final class BranchScope {
     /** Whether the transaction has acquired a lock: in this scope, in a call that has returned to it, or before its own call. */
     public boolean hasLocked() {
         return lockedByCaller || registry.hasLocked();
+    }
+
+    /** Lets this initiator's transaction commit in one phase if it qualifies. */
+    public void allowOnePhase(OnePhaseCommit commit) {
+        onePhase = commit;
+    }
+
+    /** Returns the state of the one-phase commit; empty if the transaction always takes two phases. */
+    public Optional<OnePhaseCommit> onePhase() {
+        return Optional.ofNullable(onePhase);
     }
 
     /** Returns when participants prepare. */

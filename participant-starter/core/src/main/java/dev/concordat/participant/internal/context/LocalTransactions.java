@@ -190,6 +190,12 @@ public final class LocalTransactions implements TransactionExecutionListener {
         return Optional.ofNullable(transactions.peekLast());
     }
 
+    /** Returns the current thread's local transaction in this scope, unless it has several. */
+    static Optional<LocalTransaction> onlyOneIn(BranchScope scope) {
+        return innermost()
+                .filter(inner -> stack().stream().allMatch(local -> local.beganIn(scope) == local.equals(inner)));
+    }
+
     @Override
     public void beforeBegin(TransactionExecution transaction) {
         // A savepoint is not a separate transaction.

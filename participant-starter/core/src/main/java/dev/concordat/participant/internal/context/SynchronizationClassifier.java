@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.context;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.ClassReader;
@@ -12,6 +14,8 @@ import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Decides which transaction synchronizations depend on the outcome and must be deferred until it is known. They are
@@ -31,7 +35,34 @@ final class SynchronizationClassifier {
         }
     };
 
+    /** The packages whose callbacks only release resources, or themselves require a two-phase commit. */
+    private static final List<String> CLEANUP_PACKAGES = List.of(
+            "org.springframework.jdbc.",
+            "org.springframework.orm.",
+            "org.mybatis.spring.",
+            "dev.concordat.participant.internal.hibernate.",
+            "dev.concordat.outbox.internal.");
+
+    private static final ClassValue<Boolean> MAY_WORK_AFTER_COMMIT = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return CLEANUP_PACKAGES.stream().noneMatch(type.getName()::startsWith)
+                    && Stream.of(
+                                    ClassUtils.getMethod(type, AFTER_COMMIT),
+                                    ClassUtils.getMethod(type, AFTER_COMPLETION, int.class))
+                            .anyMatch(method -> method.getDeclaringClass() != TransactionSynchronization.class);
+        }
+    };
+
     private SynchronizationClassifier() {}
+
+    /** Returns whether a callback of this thread's local transaction could add work to the global one after the commit. */
+    static boolean anyMayWorkAfterCommit() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(
+                                callback -> !needsOutcome(callback) && MAY_WORK_AFTER_COMMIT.get(callback.getClass()));
+    }
 
     /** Returns whether the callback must wait for the outcome. Otherwise it runs on the thread that registered it. */
     static boolean needsOutcome(TransactionSynchronization callback) {

@@ -8,9 +8,11 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.guard.Guards;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -23,6 +25,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final Initiator initiator;
     private final LocalTransactionSuspender suspender;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
+    private volatile OnePhaseCommits onePhase = OnePhaseCommits.disabled();
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -49,6 +52,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** Sets where transactions acquire their locks, and returns this template. */
     public CoordinatedTransactionTemplate withLocks(TransactionLocks source) {
         locks = source;
+        return this;
+    }
+
+    /** Sets whether and how transactions commit in one phase, and returns this template. */
+    public CoordinatedTransactionTemplate withOnePhase(OnePhaseCommits commits) {
+        onePhase = commits;
         return this;
     }
 
@@ -128,11 +137,14 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         BranchScope scope = initiator.begin(options);
         scope.useLocks(locks);
+        onePhase.onBegin(scope, options);
         try {
             return run(scope, options, callback);
         } catch (Throwable thrown) {
             Deadlocks.throwIfVictim(scope, thrown);
             throw thrown;
+        } finally {
+            onePhase.onEnd(scope);
         }
     }
 
@@ -146,17 +158,21 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
             binding.close();
-            if (options.abortsOn(thrown)) {
+            Optional<OnePhaseCommit.Result> ended = OnePhaseCommits.resultOf(scope);
+            if (ended.isPresent()) {
+                PersistenceContextCleaner.clear();
+                OnePhaseCommits.replaceFailure(ended.get(), thrown);
+            } else if (options.abortsOn(thrown)) {
                 PersistenceContextCleaner.clear();
                 initiator.abortAfterFailure(scope, thrown);
             } else {
-                completeAfterException(thrown, scope);
+                completeAfterException(thrown, scope, options);
             }
             SelfConflictHint.explain(scope, thrown);
             throw thrown;
         }
         binding.close();
-        complete(scope);
+        complete(scope, options);
         return result;
     }
 
@@ -164,18 +180,18 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
      * Completes after an exception that does not cause an abort. If the commit fails, the exception is added as
      * suppressed, because it may explain the missing work.
      */
-    private void completeAfterException(Throwable thrown, BranchScope scope) {
+    private void completeAfterException(Throwable thrown, BranchScope scope, GlobalTransactionOptions options) {
         try {
-            complete(scope);
+            complete(scope, options);
         } catch (GlobalTransactionException commitFailure) {
             commitFailure.addSuppressed(thrown);
             throw commitFailure;
         }
     }
 
-    private void complete(BranchScope scope) {
+    private void complete(BranchScope scope, GlobalTransactionOptions options) {
         try {
-            initiator.complete(scope);
+            initiator.complete(scope, options.awaitCompletion());
         } catch (RuntimeException | Error commitFailure) {
             PersistenceContextCleaner.clear();
             throw commitFailure;

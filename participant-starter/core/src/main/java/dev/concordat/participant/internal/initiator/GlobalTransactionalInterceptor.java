@@ -60,6 +60,7 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
     private static final class Invocation {
 
         private final MethodInvocation call;
+        private final @Nullable BranchScope callerScope = BranchScope.current().orElse(null);
         private @Nullable Object failedFuture;
         private @Nullable Throwable failure;
 
@@ -80,6 +81,10 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
         }
 
         private @Nullable Object proceed(@Nullable GlobalTransaction transaction) throws Throwable {
+            BranchScope.current()
+                    .filter(scope -> !scope.equals(callerScope))
+                    .flatMap(BranchScope::onePhase)
+                    .ifPresent(state -> state.setInitiatingCall(call));
             Object result = call.proceed();
             if (transaction == null || result == null) {
                 return result;

@@ -94,7 +94,7 @@ public final class GlobalTransactionalPostProcessor
         }
     }
 
-    private static int indexOf(Advised proxy, Class<? extends Advice> adviceType) {
+    static int indexOf(Advised proxy, Class<? extends Advice> adviceType) {
         Advisor[] advisors = proxy.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
             if (adviceType.isInstance(advisors[i].getAdvice())) {

@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.AbortReason;
@@ -26,6 +27,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +101,11 @@ final class Initiator {
 
     /** Returns only if everything is committed, or there was nothing to commit. */
     void complete(BranchScope scope) {
+        complete(scope, null);
+    }
+
+    /** Like {@link #complete(BranchScope)}; {@code awaitCompletion} overrides the configured wait for the databases. */
+    void complete(BranchScope scope, @Nullable Duration awaitCompletion) {
         scope.awaitTasks();
         if (scope.timeLeft().isZero()) {
             scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
@@ -108,6 +115,11 @@ final class Initiator {
             scope.prepareEnlistments().forEach(result -> scope.branches()
                     .recordHeldVote(result.branch(), result.vote(), result.detail()));
         }
+        Optional<OnePhaseCommit.Result> ended = OnePhaseCommits.resultOf(scope);
+        if (ended.isPresent()) {
+            OnePhaseCommits.requireCommitted(ended.get());
+            return;
+        }
         CompletionIntent intent = scope.branches().completionIntent();
         scope.endEnlistments(
                 intent instanceof CompletionIntent.Abort
@@ -115,7 +127,10 @@ final class Initiator {
                         : HeldEnlistment.Outcome.KEPT);
         LeftOutLog.write(scope, intent);
         abortMisplaced(scope);
-        execute(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent));
+        execute(
+                scope,
+                scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent),
+                awaitCompletion == null ? settings.awaitCompletion() : awaitCompletion);
     }
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
@@ -167,12 +182,12 @@ final class Initiator {
         return clusters.get(scope.cluster()).client();
     }
 
-    private void execute(BranchScope scope, CompletionPlan.Step first) {
+    private void execute(BranchScope scope, CompletionPlan.Step first, Duration maxWait) {
         TransactionId id = scope.transaction();
         CompletionPlan.Step step = first;
         while (true) {
             if (step instanceof CompletionPlan.Step.Commit commit) {
-                step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches()));
+                step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches(), maxWait));
             } else if (step instanceof CompletionPlan.Step.Abort abort) {
                 step = abort(scope, abort);
             } else if (step instanceof CompletionPlan.Step.CleanUp cleanUp) {
@@ -195,8 +210,8 @@ final class Initiator {
      * Requests the commit. If its outcome stays unknown, an abort follows in the background. The abort has no effect if the commit
      * was decided, and otherwise releases the locks. The commit is not resent, because the caller may repeat the work meanwhile.
      */
-    private CommitReply commit(BranchScope scope, List<BranchRequest> branches) {
-        List<BranchKey> ownKeys = ownPreparedBranches(scope, branches);
+    private CommitReply commit(BranchScope scope, List<BranchRequest> branches, Duration maxWait) {
+        List<BranchKey> ownKeys = ownPreparedBranches(scope, branches, maxWait);
         OwnBranches.Commit ownCommit =
                 ownKeys.isEmpty() ? null : ownBranches.get().beforeCommit(ownKeys);
         boolean soleWriter = ownCommit != null
@@ -214,7 +229,7 @@ final class Initiator {
                             branches,
                             settings.decisionBudget(),
                             scope.timeLeft(),
-                            !soleWriter,
+                            !soleWriter && !maxWait.isZero(),
                             finisher);
         } finally {
             boolean tooLarge = reply instanceof CommitReply.NothingDecided nothing
@@ -230,16 +245,16 @@ final class Initiator {
         if (reply instanceof CommitReply.Committed committed && !committed.completed()) {
             // The request may already have spent part of its time waiting for the branches.
             long deadline = System.nanoTime()
-                    + settings.awaitCompletion().toNanos()
+                    + maxWait.toNanos()
                     - Math.min(System.nanoTime() - startNanos, AwaitHeader.LONGEST.toNanos());
-            awaitCompletion(scope, branches, ownCommit, soleWriter, deadline);
+            awaitCompletion(scope, branches, ownCommit, soleWriter, deadline, maxWait);
         }
         return reply;
     }
 
     /** Returns the prepared branches of this service; none if the caller does not wait for the databases anyway. */
-    private List<BranchKey> ownPreparedBranches(BranchScope scope, List<BranchRequest> branches) {
-        return settings.awaitCompletion().isZero()
+    private List<BranchKey> ownPreparedBranches(BranchScope scope, List<BranchRequest> branches, Duration maxWait) {
+        return maxWait.isZero()
                 ? List.of()
                 : branches.stream()
                         .filter(branch -> branch.participant()
@@ -259,15 +274,15 @@ final class Initiator {
             List<BranchRequest> branches,
             OwnBranches.@Nullable Commit ownCommit,
             boolean soleWriter,
-            long deadline) {
+            long deadline,
+            Duration maxWait) {
         TransactionId id = scope.transaction();
         try {
             if (ownCommit != null && ownCommit.run(Duration.ofNanos(deadline - System.nanoTime())) && soleWriter) {
                 return;
             }
             Duration remaining = Duration.ofNanos(deadline - System.nanoTime());
-            incompleteCommits.report(
-                    id, coordinators(scope).awaitCompletion(id, branches, remaining), settings.awaitCompletion());
+            incompleteCommits.report(id, coordinators(scope).awaitCompletion(id, branches, remaining), maxWait);
         } catch (RuntimeException e) {
             // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);

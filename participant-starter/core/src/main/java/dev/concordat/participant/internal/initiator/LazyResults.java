@@ -52,7 +52,7 @@ final class LazyResults {
                 + " return a CompletableFuture, which the decision waits for";
     }
 
-    private static boolean isLazy(@Nullable Class<?> type) {
+    static boolean isLazy(@Nullable Class<?> type) {
         if (type == null) {
             return false;
         }

@@ -35,6 +35,20 @@ public enum ParticipantMetric implements MeterDocumentation {
             return new KeyName[] {() -> "name", () -> "handler", () -> "exception"};
         }
     },
+    ONE_PHASE_COMMITS(
+            "concordat.commits.one.phase",
+            "One-phase commits, which no coordinator counts, by outcome: committed, aborted or unknown",
+            null) {
+        @Override
+        public Meter.Type getType() {
+            return Meter.Type.COUNTER;
+        }
+
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "outcome"};
+        }
+    },
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
             "Committed transactions whose method returned before this participant had confirmed the commit",

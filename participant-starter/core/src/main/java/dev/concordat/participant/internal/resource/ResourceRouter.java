@@ -94,7 +94,8 @@ public class ResourceRouter {
         return new OrderResult(outcome.result(), outcome.detail());
     }
 
-    private void notifyListeners(BranchKey branch, boolean committed) {
+    /** Sends a durable outcome to the listeners, and logs their failures. */
+    public void notifyListeners(BranchKey branch, boolean committed) {
         BranchKey key =
                 resources.of(branch).orElse(null) instanceof KeyedResource keyed ? keyed.stored(branch) : branch;
         for (OutcomeListener listener : listeners.get()) {

@@ -86,6 +86,7 @@ public final class Outbox {
 
     /** Begins tracking a transaction that the application runs on a broker's client. */
     public BrokerTransaction beginBrokerTransaction() {
+        BranchScope.current().ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
         return new BrokerTransaction(this, BranchScope.current().orElse(null));
     }
 
@@ -110,6 +111,10 @@ public final class Outbox {
     @Nullable
     LocalMessages localMessages(BranchScope scope) {
         SendingTransaction transaction = SendingTransaction.current(scope);
+        if (transaction != null && transaction.connection() == null) {
+            // Its messages become a branch of their own after the local commit.
+            scope.branches().requireTwoPhaseCommit();
+        }
         if (transaction == null && SendingTransaction.isUntracked() && !warnedOfUntracked.getAndSet(true)) {
             LOG.warn(
                     "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"

@@ -3,8 +3,10 @@ package dev.concordat.participant.internal.jdbc.branch;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.branch.PreparePlan;
 import dev.concordat.participant.internal.branch.PreparePlan.Step;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
@@ -12,6 +14,7 @@ import dev.concordat.protocol.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
     /**
      * The result of ending the transaction.
      *
-     * @param gid name of the prepared transaction; null unless the vote is {@code prepared}
+     * @param gid name of the prepared transaction; null if there is none
      * @param failure the failure that occurred while ending it, if any
      * @param endedExternally whether it was ended by SQL, so that its outcome is unknown
      */
@@ -60,11 +63,22 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
      * refused.
      *
      * @param timeLeft time until the deadline, never negative
+     * @param onePhase commits the transaction instead of preparing it, if it qualifies; null if more work may follow
      */
-    Result vote(Connection connection, Duration timeLeft) {
+    Result vote(Connection connection, Duration timeLeft, @Nullable OnePhaseCommitter onePhase) {
         PreparePlan plan = new PreparePlan(start.owner(), start.key());
         Step step = plan.start();
         while (!(step instanceof Step.Voted voted)) {
+            if (step instanceof Step.Prepare && onePhase != null && !onReplica) {
+                Optional<OnePhaseCommit.Result> ended = onePhase.tryCommit(connection, this);
+                if (ended.isPresent()) {
+                    return new Result(
+                            equivalentVote(ended.get().outcome()),
+                            null,
+                            ended.get().failure(),
+                            endedExternally);
+                }
+            }
             step = next(step, plan, connection, timeLeft);
         }
         if (voted.gid() != null) {
@@ -72,6 +86,15 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
             slot.markPrepared();
         }
         return new Result(voted.vote(), voted.gid(), failure, endedExternally);
+    }
+
+    /** Returns the vote of a branch in the same local state: finished, rolled back or in doubt. It is never sent. */
+    private static Vote equivalentVote(OnePhaseOutcome outcome) {
+        return switch (outcome) {
+            case COMMITTED -> Vote.READ_ONLY;
+            case ABORTED -> Vote.REFUSED;
+            case UNKNOWN -> Vote.PREPARED;
+        };
     }
 
     private Step next(Step step, PreparePlan plan, Connection connection, Duration timeLeft) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.branch;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -26,6 +27,8 @@ public final class BranchTransaction {
     private final @Nullable BranchKey callerKey;
     private final SlotAllocator.Slot slot;
     private final OpenBranch open;
+    private final BranchRegistry registry;
+    private @Nullable OnePhaseCommitter onePhase;
 
     /**
      * The database in which a branch runs.
@@ -36,8 +39,9 @@ public final class BranchTransaction {
     public record Location(
             PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
-    /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
+    /** The key of {@code start} has the id that {@link #open} assigned in {@code registry}. */
     public BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
+        this.registry = registry;
         this.start = start;
         this.location = location;
         this.callerKey = location.tag() == null
@@ -74,8 +78,20 @@ public final class BranchTransaction {
 
     /** Stops monitoring the transaction and releases its slot, as no more work follows. */
     public void onEnd() {
-        open.onEnd();
+        stopMonitoring();
         slot.onEnd();
+    }
+
+    private void stopMonitoring() {
+        open.onEnd();
+        if (open.hasReportedWait()) {
+            registry.requireTwoPhaseCommit();
+        }
+    }
+
+    /** Lets {@link #vote} commit in one phase if this is the only branch. No work may follow in the global transaction. */
+    public void allowOnePhase(OnePhaseCommit state) {
+        onePhase = new OnePhaseCommitter(state, registry, key(), open, branches());
     }
 
     /**
@@ -104,10 +120,10 @@ public final class BranchTransaction {
      * @param timeLeft time until the deadline, never negative
      */
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
-        open.onEnd();
+        stopMonitoring();
         try {
             return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica())
-                    .vote(connection, timeLeft);
+                    .vote(connection, timeLeft, onePhase);
         } finally {
             slot.onEnd();
         }

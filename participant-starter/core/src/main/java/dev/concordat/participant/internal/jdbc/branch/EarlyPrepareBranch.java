@@ -4,10 +4,12 @@ import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +54,21 @@ public final class EarlyPrepareBranch extends LocalBranch {
 
     @Override
     public void commit() throws SQLException {
+        Optional<OnePhaseCommit> onePhase = scope().onePhase().filter(state -> state.isLastWork(scope()));
+        onePhase.ifPresent(transaction()::allowOnePhase);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
+        if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
+            recordVote(result);
+        } else if (result.vote() == Vote.REFUSED) {
+            rethrow(result.failure());
+        } else {
+            // The initiator reports an unknown outcome. An exception here would run the after-rollback callbacks.
+            callbacks.defer(key());
+            onePhase.orElseThrow().setAfterCommit(() -> callbacks.fire(key(), true));
+        }
+    }
+
+    private void recordVote(BranchPreparer.Result result) throws SQLException {
         if (result.endedExternally()) {
             setRollbackOnly();
         }

@@ -63,6 +63,7 @@ final class CallEnlistment implements HeldEnlistment {
     @Override
     public VoteResult vote() {
         held.leave(this, Outcome.KEPT);
+        scope.onePhase().ifPresent(state -> held.transaction().allowOnePhase(state));
         OrderResult result = held.vote();
         return new VoteResult(held.key().branch(), (Vote) result.result(), result.detail());
     }

@@ -1,0 +1,46 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
+import dev.concordat.participant.internal.initiator.OnePhaseCommits;
+import dev.concordat.participant.internal.initiator.OnePhasePostProcessor;
+import dev.concordat.participant.internal.properties.FenceProperties;
+import dev.concordat.participant.internal.properties.OnePhaseProperties;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configures one-phase commit. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties({OnePhaseProperties.class, FenceProperties.class})
+class OnePhaseConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    OnePhaseCommits concordatOnePhaseCommits(
+            OnePhaseProperties onePhase,
+            ConcordatProperties properties,
+            FenceProperties fence,
+            ObjectProvider<ResourceRouter> routers) {
+        if (!onePhase.onePhaseCommit()) {
+            return OnePhaseCommits.disabled();
+        }
+        SingletonSupplier<ResourceRouter> router = SingletonSupplier.of(routers::getObject);
+        return new OnePhaseCommits(
+                new OnePhaseCommit.Timeouts(
+                        properties.coordinator().decisionBudget(),
+                        fence.retention().orElse(null)),
+                (branch, committed) -> router.obtain().notifyListeners(branch, committed));
+    }
+
+    @Bean
+    @ConditionalOnProperty("concordat.one-phase-commit")
+    static OnePhasePostProcessor concordatOnePhasePostProcessor(ObjectProvider<GlobalTransactionalAdvisor> advisor) {
+        return new OnePhasePostProcessor(advisor::getObject);
+    }
+}
