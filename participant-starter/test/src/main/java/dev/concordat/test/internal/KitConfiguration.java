@@ -1,6 +1,7 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -35,6 +36,12 @@ final class KitConfiguration {
             ObjectProvider<ResourceRouter> resources,
             ObjectProvider<LocalDatabases> databases) {
         return new UnfinishedBranches(contextCoordinator.coordinator(), tester, resources, databases);
+    }
+
+    /** A one-phase commit would bypass the kit's coordinator, which records transactions and injects failures. */
+    @Bean
+    OnePhaseCommits concordatTestOnePhaseCommits() {
+        return OnePhaseCommits.disabled();
     }
 
     /** An initiator normally commits its own branches without waiting for an order, which would bypass a held phase two. */

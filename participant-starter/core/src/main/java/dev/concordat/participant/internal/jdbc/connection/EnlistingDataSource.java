@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -61,6 +62,12 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         if (alreadyWrapped) {
             return connection;
         }
+        // The commit of a connection that is acquired during a flush would be mistaken for the method's own.
+        BranchScope.current()
+                .filter(scope -> scope.onePhase()
+                        .filter(OnePhaseCommit::isCompletingLastTransaction)
+                        .isPresent())
+                .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
