@@ -4,6 +4,7 @@ import dev.concordat.coordinator.cli.audit.rules.BranchName;
 import dev.concordat.coordinator.cli.audit.rules.FenceRow;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.OnePhase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -30,8 +31,11 @@ final class FenceReader {
 
     private static final String COLUMNS = "select transaction_id, branch, participant, kind = 'work' as work";
     private static final String RECENT = " from concordat_fence where created_at >= %s";
-    private static final String SELECT_RECENT =
-            COLUMNS + RECENT + " and coordinator = ? order by created_at desc limit ?";
+
+    /** A one-phase commit has no decision to compare its row with. */
+    private static final String SELECT_RECENT = COLUMNS + RECENT + " and branch <> '" + OnePhase.FENCE_BRANCH
+            + "' and coordinator = ? order by created_at desc limit ?";
+
     private static final String COUNT_FOREIGN = "select count(*)" + RECENT + " and coordinator <> ?";
     private static final String SELECT_BY_IDS =
             COLUMNS + " from concordat_fence where transaction_id in (%s) and coordinator = ? limit ?";

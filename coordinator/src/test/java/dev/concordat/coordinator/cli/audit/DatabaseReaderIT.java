@@ -185,6 +185,16 @@ class DatabaseReaderIT {
     }
 
     @Test
+    void skipsTheRowsOfOnePhaseCommits() throws SQLException {
+        rows(1, "bank-1");
+        assertThat(reader(SMALL).readRecent(HOUR).fence()).hasSize(1);
+
+        run("update concordat_fence set branch = 'onephase'");
+
+        assertThat(reader(SMALL).readRecent(HOUR).fence()).isEmpty();
+    }
+
+    @Test
     void reportsAMalformedFenceRow() throws SQLException {
         run("insert into concordat_fence values ('not a transaction', '1', 'bank-1', 'work', 'main')");
 
