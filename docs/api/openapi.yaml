@@ -1488,6 +1488,20 @@ components:
           type: string
         traceparent:
           type: string
+    CutOrder:
+      type: object
+      properties:
+        id:
+          type: string
+        readers:
+          type: array
+          items:
+            type: string
+        timeout:
+          type: string
+          format: duration
+        restorePoint:
+          type: string
     PollOrder:
       type: object
       properties:
@@ -1503,6 +1517,8 @@ components:
             $ref: "#/components/schemas/BranchCall"
         instance:
           type: string
+        cut:
+          $ref: "#/components/schemas/CutOrder"
     PollResponse:
       type: object
       properties:
@@ -1789,8 +1805,8 @@ components:
         \ (409), database-conflict (409), not-resolvable (409), lock-held (409), lock-lost\
         \ (409), outcome-forgotten (410), too-large (413), unsupported-media-type\
         \ (415), foreign-host (421), rate-limited (429), internal-error (500), unavailable\
-        \ (503), overloaded (503), history-unavailable (503), outcome-unknown (504).\
-        \ This node explains it there."
+        \ (503), overloaded (503), cut-unavailable (503), history-unavailable (503),\
+        \ outcome-unknown (504). This node explains it there."
       properties:
         type:
           type: string

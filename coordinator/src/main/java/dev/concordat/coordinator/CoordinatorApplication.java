@@ -17,6 +17,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.cluster",
             "dev.concordat.coordinator.config",
             "dev.concordat.coordinator.console",
+            "dev.concordat.coordinator.cut",
             "dev.concordat.coordinator.deadline",
             "dev.concordat.coordinator.deadlock",
             "dev.concordat.coordinator.dispatch",

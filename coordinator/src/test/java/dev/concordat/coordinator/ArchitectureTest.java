@@ -52,21 +52,23 @@ class ArchitectureTest {
      */
     private static final Map<String, List<String>> ALLOWED_DEPENDENTS = Map.ofEntries(
             Map.entry("config", List.of()),
-            Map.entry("rest", List.of("config", "history")),
+            Map.entry("rest", List.of("cut", "config", "history")),
             Map.entry("cluster", List.of("config")),
             Map.entry("history", List.of("config")),
             Map.entry("console", List.of("config")),
             Map.entry("docs", List.of()),
-            Map.entry("web", List.of("deadlock", "rest", "cluster", "history", "console", "docs", "config")),
-            Map.entry("observability", List.of("deadlock", "config")),
+            Map.entry("web", List.of("cut", "deadlock", "rest", "cluster", "history", "console", "docs", "config")),
+            Map.entry("observability", List.of("cut", "deadlock", "config")),
             Map.entry("dispatch", List.of("config")),
             Map.entry("deadline", List.of("config")),
             Map.entry("discovery", List.of("config")),
             Map.entry("deadlock", List.of()),
+            Map.entry("cut", List.of()),
             Map.entry("log.raft", List.of("config")),
             Map.entry(
                     "runtime",
                     List.of(
+                            "cut",
                             "deadlock",
                             "rest",
                             "cluster",
@@ -79,6 +81,7 @@ class ArchitectureTest {
             Map.entry(
                     "log",
                     List.of(
+                            "cut",
                             "deadlock",
                             "log.raft",
                             "runtime",
@@ -91,11 +94,12 @@ class ArchitectureTest {
                             "cli")),
             Map.entry(
                     "security",
-                    List.of("deadlock", "web", "rest", "cluster", "history", "console", "dispatch", "config")),
+                    List.of("cut", "deadlock", "web", "rest", "cluster", "history", "console", "dispatch", "config")),
             Map.entry(
                     "loop",
                     List.of(
                             "discovery",
+                            "cut",
                             "deadlock",
                             "cluster",
                             "console",
@@ -108,6 +112,7 @@ class ArchitectureTest {
             Map.entry(
                     "transaction",
                     List.of(
+                            "cut",
                             "deadlock",
                             "rest",
                             "cluster",

@@ -14,7 +14,7 @@ final class CommonOptions {
             names = "--coordinator",
             paramLabel = "URL[,URL…]",
             description = "nodes of the cluster, tried in order (" + DEFAULT_COORDINATOR
-                    + "); status, list and show also take several clusters, each optionally as ID=URL[,URL…]")
+                    + "); status, list, show and snapshot also take several clusters, each optionally as ID=URL[,URL…]")
     List<String> coordinators = new ArrayList<>();
 
     @Option(

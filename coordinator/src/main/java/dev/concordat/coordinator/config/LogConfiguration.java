@@ -4,6 +4,7 @@ import dev.concordat.coordinator.cluster.ClusterName;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.history.HistoryQueue;
 import dev.concordat.coordinator.log.ClusterMembership;
+import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.ProcessHalt;
 import dev.concordat.coordinator.log.ReplicatedLog;
@@ -97,6 +98,11 @@ class LogConfiguration {
     @Bean(destroyMethod = "")
     ReplicatedLog replicatedLog(OpenedLog opened, MeterRegistry registry) {
         return new MeteredLog(opened.log(), registry);
+    }
+
+    @Bean
+    CommitGate commitGate(OpenedLog opened) {
+        return opened.log().gate();
     }
 
     @Bean

@@ -2,12 +2,14 @@ package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.health.OldGeneration;
+import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.GatedProposer;
 import dev.concordat.coordinator.runtime.GroupCommit;
 import dev.concordat.coordinator.runtime.LockRequestLimiter;
 import dev.concordat.coordinator.runtime.LockService;
@@ -39,9 +41,13 @@ class RuntimeConfiguration {
     private static final int MAX_UNFINISHED = 2_000_000;
 
     @Bean
-    GroupCommit proposer(ReplicatedLog log, AdmissionLimiter admissionLimiter) {
-        return new GroupCommit(
-                log, task -> Thread.ofVirtual().name("gather").start(task), admissionLimiter::hasAtMostOneRequest);
+    Proposer proposer(ReplicatedLog log, CommitGate gate, AdmissionLimiter admissionLimiter) {
+        return new GatedProposer(
+                new GroupCommit(
+                        log,
+                        task -> Thread.ofVirtual().name("gather").start(task),
+                        admissionLimiter::hasAtMostOneRequest),
+                gate);
     }
 
     @Bean

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.StateView;
 import dev.concordat.coordinator.runtime.VotingRound;
@@ -41,10 +42,16 @@ class DispatchConfiguration {
         return new DelayedDeliveries();
     }
 
+    @Bean
+    PendingAcknowledgements pendingAcknowledgements() {
+        return new PendingAcknowledgements();
+    }
+
     @Bean(destroyMethod = "close")
     Dispatcher dispatcher(
             @Qualifier("deliveryGateway") Gateway gateway,
             Proposer proposer,
+            PendingAcknowledgements acknowledgements,
             CircuitBreakers circuitBreakers,
             DispatchSettings settings,
             InstantSource clock,
@@ -55,7 +62,7 @@ class DispatchConfiguration {
         Dispatcher dispatcher = new Dispatcher(
                 () -> new DeliveryPlan(settings, circuitBreakers, new Random()),
                 gateway,
-                proposer,
+                acknowledgements.tracking(proposer),
                 completions::hasWaiters,
                 watch,
                 delayed,

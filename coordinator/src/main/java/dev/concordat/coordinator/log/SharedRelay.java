@@ -18,6 +18,7 @@ public final class SharedRelay {
     /** The users of the relay. Requests are JSON objects, behind the topic's prefix. */
     public enum Topic {
         DEADLOCKS("#deadlocks "),
+        CUTS("#cuts "),
         /** Must be last. It has no prefix, as in feature level 5. */
         POLLS("");
 

@@ -49,6 +49,13 @@ public enum CoordinatorMetric implements MeterDocumentation {
             Meter.Type.GAUGE,
             "Seconds since the oldest timed lock was acquired; 0 if there is none",
             "seconds"),
+    CUTS_SERVED("concordat.cuts.served", Meter.Type.COUNTER, "Requests at this node that received a cut"),
+    CUTS_FAILED("concordat.cuts.failed", Meter.Type.COUNTER, "Requests for a cut or a gate that failed at this node"),
+    CUTS_OPEN(
+            "concordat.cuts.open",
+            Meter.Type.GAUGE,
+            "Cuts that this node took as the leader and that still have readers"),
+    CUT_PAUSE("concordat.cuts.pause", Meter.Type.TIMER, "Time for which a cut held back commits on this leader"),
     LOG_APPEND("concordat.log.append", Meter.Type.TIMER, "Time from proposing an entry to applying it on this node"),
     LOG_APPLIED_INDEX("concordat.log.applied.index", Meter.Type.GAUGE, "Last entry applied on this node"),
     LOG_BEHIND(

@@ -16,6 +16,12 @@ public final class AppliedFeed implements LogObserver {
     private final List<AppliedListener> listeners = new ArrayList<>();
     private CoordinatorState latest = CoordinatorState.empty();
     private @Nullable Long leadingTerm;
+    private long latestIndex;
+
+    /** Returns the log index of the entry that listeners are receiving, or have received last. */
+    public synchronized long latestIndex() {
+        return latestIndex;
+    }
 
     public synchronized void subscribe(AppliedListener listener) {
         listeners.add(listener);
@@ -27,6 +33,7 @@ public final class AppliedFeed implements LogObserver {
     @Override
     public synchronized void onApplied(long index, List<Effect> effects, CoordinatorState after) {
         latest = after;
+        latestIndex = index;
         listeners.forEach(listener -> listener.onApplied(effects, after));
     }
 

@@ -10,6 +10,7 @@ import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.PendingAcknowledgements;
 import dev.concordat.coordinator.runtime.RoundResult;
 import dev.concordat.coordinator.runtime.VotingRound;
 import dev.concordat.coordinator.transaction.Command;
@@ -42,6 +43,7 @@ class DispatchConfigurationTest {
         Dispatcher dispatcher = configuration.dispatcher(
                 gateway,
                 core,
+                new PendingAcknowledgements(),
                 circuitBreakers,
                 DispatchSettings.DEFAULT,
                 clock,

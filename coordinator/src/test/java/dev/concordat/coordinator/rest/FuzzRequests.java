@@ -72,6 +72,15 @@ final class FuzzRequests {
             new Operation("GET", "/v1/participants", null),
             new Operation("GET", "/v1/undecided", null),
             new Operation("GET", "/v1/deadlocks", null),
+            new Operation("POST", "/v1/cuts", "{\"participants\":[\"bank-a\"],\"timeout\":\"PT1S\"}"),
+            new Operation("DELETE", "/v1/cuts/{cut}", null),
+            new Operation(
+                    "POST",
+                    "/v1/cut-results",
+                    "{\"id\":\"c\",\"participant\":\"a\",\"clusters\":[],\"snapshots\":[{\"participant\":\"a\",\"database\":\"d\",\"handle\":\"h\"}]}"),
+            // Invalid, because a closed gate would make the next one wait.
+            new Operation("PUT", "/v1/gates/{gate}", "{\"participants\":[\"bank-a\",\"?\"]}"),
+            new Operation("DELETE", "/v1/gates/{gate}", null),
             new Operation(
                     "POST",
                     "/v1/waits",
@@ -224,6 +233,8 @@ final class FuzzRequests {
                 .replace("{branch}", segment("1"))
                 .replace("{name}", segment("bank-a"))
                 .replace("{instance}", segment("i1"))
+                .replace("{cut}", segment("c1"))
+                .replace("{gate}", segment("g1"))
                 .replace("{node}", segment("n7"));
         return oneIn(40)
                 ? path + Fuzz.pick(random, "/", "//", "/..", "/%2e%2e/", ";a=b", "%", "%00", "\\", "\u00e9")

@@ -129,6 +129,10 @@ class PrincipalsTest {
                         .slug())
                 .isEqualTo("forbidden");
 
+        String result = "{\"id\":\"c\",\"participant\":\"bank-a\",\"snapshots\":[],\"clusters\":[]}";
+        assertThat(as("bank-a", "POST", "/v1/cut-results", result).status()).isEqualTo(200);
+        assertThat(as("bank-b", "POST", "/v1/cut-results", result).slug()).isEqualTo("forbidden");
+
         JsonNode seen = as("bank-b", "GET", "/v1/participants", null).json().path("participants");
         assertThat(seen.valueStream().map(each -> each.path("participant").asString("")))
                 .containsExactly("bank-b");

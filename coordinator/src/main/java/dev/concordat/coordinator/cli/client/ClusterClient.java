@@ -39,6 +39,7 @@ public final class ClusterClient {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int ROUNDS = 3;
     private static final int OK = 200;
+    private static final int NO_CONTENT = 204;
     private static final int UNAUTHENTICATED = 401;
     private static final long MAX_BYTES = 32L * 1024 * 1024;
     private static final int MAX_PROBLEM_BYTES = 64 * 1024;
@@ -95,12 +96,28 @@ public final class ClusterClient {
 
     /** Sends a POST request, which must be safe to repeat. */
     public CoordinatorResponse post(String path, String field, String body) {
+        return send("POST", path, field, body);
+    }
+
+    /** Sends a DELETE request, whose result has no body. */
+    public CoordinatorResponse delete(String path) {
+        return withFailover(url -> {
+            HttpResponse<byte[]> response =
+                    call(request(url, path, true).DELETE().build());
+            return response.statusCode() == NO_CONTENT
+                    ? new CoordinatorResponse(NO_CONTENT, JSON.missingNode())
+                    : parseResponse(url, "", response);
+        });
+    }
+
+    /** Sends a request with a JSON body, which must be safe to repeat. */
+    public CoordinatorResponse send(String method, String path, String field, String body) {
         return withFailover(url -> parseResponse(
                 url,
                 field,
                 call(request(url, path, true)
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build())));
     }
 

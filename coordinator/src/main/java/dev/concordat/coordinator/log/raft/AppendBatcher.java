@@ -1,7 +1,10 @@
 package dev.concordat.coordinator.log.raft;
 
+import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.EntryCodec;
 import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.log.UnreadableLogException;
+import dev.concordat.coordinator.transaction.Command;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ final class AppendBatcher {
     private final ClientId client = ClientId.randomId();
     private final Queue<QueuedRequest> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final CommitGate gate = new CommitGate(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
     /**
      * Creates an instance with an empty queue.
@@ -84,8 +88,27 @@ final class AppendBatcher {
         if (!request.is(TypeCase.WRITE)) {
             return server.submitClientRequestAsync(request);
         }
+        return gate.pass(() -> commandsOf(request), () -> enqueue(server, request));
+    }
+
+    /** Returns the gate that the entries of all nodes pass, whatever their version. */
+    CommitGate gate() {
+        return gate;
+    }
+
+    private static List<Command> commandsOf(RaftClientRequest request) {
+        try {
+            return EntryCodec.decode(request.getMessage().getContent().asReadOnlyByteBuffer())
+                    .commands();
+        } catch (UnreadableLogException rejectedByPreprocessor) {
+            return List.of();
+        }
+    }
+
+    private CompletableFuture<RaftClientReply> enqueue(
+            RaftClientAsynchronousProtocol server, RaftClientRequest request) {
         if (level.getAsInt() < FeatureLevels.neededByJointEntries() || queue.size() >= MAX_WAITING) {
-            return server.submitClientRequestAsync(request);
+            return submit(server, () -> request);
         }
         CompletableFuture<RaftClientReply> response = new CompletableFuture<>();
         queue.add(new QueuedRequest(request, response));

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.health.HeapMonitor;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ClusterMembership;
+import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.LogIndeterminateException;
@@ -57,6 +58,7 @@ public final class RatisLog implements ReplicatedLog {
     private final RetryingAppender appender;
     private final LinearizableReader reader;
     private final RatisRelay relay;
+    private final CommitGate gate;
     private final LogStatusReader status;
     private final NodeVitals vitals;
     private final Watchdog watchdog;
@@ -84,6 +86,7 @@ public final class RatisLog implements ReplicatedLog {
         this.forwardingTracker = pipeline.forwarders();
         this.executor = pipeline.executor();
         this.server = server;
+        this.gate = pipeline.batcher().gate();
         this.vitals = watchdogContext.vitals();
         this.machine = machine;
         this.replica = replica;
@@ -232,6 +235,11 @@ public final class RatisLog implements ReplicatedLog {
     /** Returns the relay to the leader, which is closed with this log. */
     public LeaderRelay relay() {
         return relay;
+    }
+
+    /** Returns the gate in front of the entries that this node appends as the leader. */
+    public CommitGate gate() {
+        return gate;
     }
 
     /** Returns the membership operations, which are usable until this log is closed. */

@@ -10,6 +10,7 @@ import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.coordinator.web.request.FilterOrder;
+import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.WaitsRequest;
 import jakarta.servlet.FilterChain;
@@ -88,8 +89,9 @@ final class AuthenticationFilter extends OncePerRequestFilter {
         if (caller == null) {
             throw Callers.unauthenticated();
         }
-        // Polls and wait reports finish work that was already admitted: throttling them would keep locks held.
+        // Polls and reports finish work that was already admitted: throttling them would keep locks held.
         if (!request.getServletPath().equals(PollRequest.PATH)
+                && !request.getServletPath().equals(CutResult.PATH)
                 && !request.getServletPath().equals(WaitsRequest.PATH)) {
             Callers.checkRateLimit(caller, limit);
         }

@@ -35,6 +35,7 @@ public enum Problem {
     INTERNAL_ERROR("internal-error", 500, "The coordinator failed"),
     UNAVAILABLE("unavailable", 503, "The cluster cannot decide now"),
     OVERLOADED("overloaded", 503, "The coordinator is overloaded"),
+    CUT_UNAVAILABLE("cut-unavailable", 503, "No consistent snapshot can be taken now"),
     HISTORY_UNAVAILABLE("history-unavailable", 503, "The history cannot be read now"),
     OUTCOME_UNKNOWN("outcome-unknown", 504, "The outcome of the call is unknown");
 
@@ -67,7 +68,11 @@ public enum Problem {
 
     /** Whether the response has a {@code Retry-After} header. */
     boolean hasRetryAfter() {
-        return this == UNAVAILABLE || this == OVERLOADED || this == HISTORY_UNAVAILABLE || this == RATE_LIMITED;
+        return this == UNAVAILABLE
+                || this == OVERLOADED
+                || this == CUT_UNAVAILABLE
+                || this == HISTORY_UNAVAILABLE
+                || this == RATE_LIMITED;
     }
 
     /** Creates the exception that responds with this problem. */

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.web.request;
 
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
+import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.WaitsRequest;
@@ -50,6 +51,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
     private static int limit(String path) {
         return path.equals("/v1/outcomes")
                         || path.equals(PollRequest.PATH)
+                        || path.equals(CutResult.PATH)
                         || path.equals(WaitsRequest.PATH)
                         || path.endsWith("/abort")
                 ? Limits.MAX_OUTCOMES_BODY_BYTES

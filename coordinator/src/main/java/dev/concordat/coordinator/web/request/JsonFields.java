@@ -160,6 +160,10 @@ public final class JsonFields {
         return result;
     }
 
+    public <T> @Nullable T optionalObject(String field, Function<JsonFields, T> reader) {
+        return find(field) == null ? null : object(field, reader);
+    }
+
     /** Reads a required object. */
     public <T> T object(String field, Function<JsonFields, T> reader) {
         JsonNode value = required(field, find(field));

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that the starter's interpretation of each coordinator problem matches the guarantee of that problem. */
 class ProblemContractTest {
 
+    /** No request that decides gets {@code cut-unavailable}. */
     @ParameterizedTest
-    @EnumSource(Problem.class)
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CUT_UNAVAILABLE")
     void exactlyTheProblemsWithRetryAfterMeanNothingWasDecided(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
