@@ -25,7 +25,7 @@ final class CommitGroups {
 
     /**
      * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
-     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link GroupPlan#MAX_LINGER}. A
+     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link CommitBatchPlan#MAX_LINGER}. A
      * hanging participant then cannot block commits that do not involve it.
      */
     static final int MAX_IN_FLIGHT = 10;
