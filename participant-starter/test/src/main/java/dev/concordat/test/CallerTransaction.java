@@ -20,6 +20,11 @@ public interface CallerTransaction {
     /** Returns an adapter that performs {@code MockMvc} requests as branches. */
     MockMvcCalls mvc();
 
+    /** Returns an adapter that performs gRPC calls as branches. */
+    default GrpcCalls grpc() {
+        throw new UnsupportedOperationException("Use a transaction from ConcordatTester.begin()");
+    }
+
     /** Returns an interceptor that makes the calls of a {@code RestClient} or {@code RestTemplate} branches. */
     ClientHttpRequestInterceptor interceptor();
 

@@ -1,13 +1,16 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.propagation.OkHttpBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
+import dev.concordat.participant.propagation.OkHttpPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import feign.Capability;
+import okhttp3.OkHttpClient;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -52,6 +55,23 @@ class ConcordatClientsAutoConfiguration {
         @ConditionalOnMissingBean
         static WebClientBeanPostProcessor concordatWebClientBeans(ObjectProvider<BranchPropagationFilter> filter) {
             return new WebClientBeanPostProcessor(filter::getObject);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(OkHttpClient.class)
+    static class OkHttpConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        OkHttpPropagation concordatOkHttpPropagation(OutgoingCalls calls) {
+            return new OkHttpPropagation(calls);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        static OkHttpBeanPostProcessor concordatOkHttpBeans(ObjectProvider<OkHttpPropagation> propagation) {
+            return new OkHttpBeanPostProcessor(propagation::getObject);
         }
     }
 

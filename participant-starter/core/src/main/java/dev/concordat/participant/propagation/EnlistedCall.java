@@ -151,6 +151,13 @@ final class EnlistedCall implements OutgoingCall {
         }
     }
 
+    /** Records that the transaction does not need this call's response. */
+    void abandon() {
+        if (ended.compareAndSet(false, true)) {
+            scope.branches().recordAbandonedCall(branch, calls.participantAt(address));
+        }
+    }
+
     private void markLost(String detail) {
         scope.branches().recordLostCall(branch, calls.participantAt(address), detail);
     }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
@@ -42,7 +43,9 @@ public final class FeignPropagation implements Capability {
             URI address = CallTarget.parse(request.url());
             Optional<OutgoingCall> opened = calls.open(address, first(request.headers(), TransactionHeader.NAME));
             if (opened.isEmpty()) {
-                return client.execute(request, options);
+                return calls.isExcluded(address)
+                        ? executeOutside(client, request, options)
+                        : client.execute(request, options);
             }
             Response response = exchange(opened.get(), client, request, options);
             Optional<Redirect> redirect =
@@ -58,6 +61,16 @@ public final class FeignPropagation implements Capability {
             }
             response.close();
             request = follow(request, redirect.get());
+        }
+    }
+
+    /** Below a load balancer, an {@code OkHttpClient} bean would see only an instance's address, which is not excluded. */
+    private static Response executeOutside(Client client, Request request, Request.Options options) throws IOException {
+        BranchScope.Binding binding = BranchScope.bindNone();
+        try {
+            return client.execute(request, options);
+        } finally {
+            binding.close();
         }
     }
 

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns a branch to each outgoing call of a global transaction, for all kinds of HTTP clients. An adapter for a
+ * Assigns a branch to each outgoing call of a global transaction, for all kinds of clients. An adapter for a
  * client opens a call, sends its header and reports the result. Thread-safe.
  */
 public final class OutgoingCalls {
@@ -30,6 +30,7 @@ public final class OutgoingCalls {
     private final boolean acceptsStubs;
     private final ExpiringCache<String, ParticipantName> participants;
     private final ExpiringCache<String, Boolean> warned;
+    private final KnownServers servers;
 
     /** Creates an instance that propagates to these hosts. */
     public OutgoingCalls(PropagationHosts hosts) {
@@ -54,6 +55,7 @@ public final class OutgoingCalls {
         this.hosts = new HostRules(hosts);
         this.participants = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
         this.warned = new ExpiringCache<>(MAX_CACHED, CACHE_TTL, nanoClock);
+        this.servers = new KnownServers(MAX_CACHED, CACHE_TTL, nanoClock);
         for (String entry : this.hosts.invalidEntries()) {
             LOG.warn(
                     "A host entry is invalid and matches nothing. Write host, host:port, *.suffix or a URL; address"
@@ -163,6 +165,18 @@ public final class OutgoingCalls {
     @Nullable
     ParticipantName participantAt(URI address) {
         return participants.get(String.valueOf(address.getAuthority())).orElse(null);
+    }
+
+    boolean isListed(URI address) {
+        return hosts.classify(CallTarget.of(address)) == HostRules.Mode.LISTED;
+    }
+
+    boolean isExcluded(URI address) {
+        return hosts.classify(CallTarget.of(address)) == HostRules.Mode.EXCLUDED;
+    }
+
+    KnownServers servers() {
+        return servers;
     }
 
     boolean acceptsStubs() {

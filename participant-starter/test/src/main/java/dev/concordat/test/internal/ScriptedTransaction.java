@@ -11,6 +11,7 @@ import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.test.CallerTransaction;
+import dev.concordat.test.GrpcCalls;
 import dev.concordat.test.MockMvcCalls;
 import dev.concordat.test.internal.coordinator.Transactions;
 import java.time.Duration;
@@ -52,6 +53,11 @@ final class ScriptedTransaction implements CallerTransaction {
     public CallerTransaction asConversation() {
         prepare = PrepareMode.ON_REQUEST;
         return this;
+    }
+
+    @Override
+    public GrpcCalls grpc() {
+        return new GrpcBranches(this);
     }
 
     @Override

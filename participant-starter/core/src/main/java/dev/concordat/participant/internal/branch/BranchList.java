@@ -62,7 +62,9 @@ record BranchList(
         branches.forEach((branch, state) -> {
             if (state instanceof Voted voted) {
                 entries.add(new Entry(branch, voted.participant(), voted.vote()));
-            } else if (state instanceof Missing || state instanceof Open || state instanceof Lost) {
+            } else if (state instanceof Missing
+                    || state instanceof Open
+                    || (state instanceof Lost lost && !lost.abandoned())) {
                 entries.add(new Entry(branch, participantOf(state), Vote.REFUSED));
             }
         });

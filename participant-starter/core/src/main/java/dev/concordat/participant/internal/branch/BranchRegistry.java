@@ -233,12 +233,19 @@ public final class BranchRegistry {
         }
     }
 
+    /** Records a call whose response is not needed, such as a hedged attempt that lost. A commit leaves its work out. */
+    public synchronized void recordAbandonedCall(BranchId call, @Nullable ParticipantName participant) {
+        if (!isSealed()) {
+            lifecycle.close(call, new Lost(participant, true));
+        }
+    }
+
     /** Records that a call ended without a usable response. */
     public synchronized void recordLostCall(BranchId call, @Nullable ParticipantName participant, String detail) {
         if (isSealed()) {
             return;
         }
-        lifecycle.close(call, new Lost(participant));
+        lifecycle.close(call, new Lost(participant, false));
         if (!toleratesLostCalls) {
             setRollbackOnly("lost-call", detail);
         }

@@ -100,7 +100,7 @@ sealed interface RegisteredBranch {
     }
 
     /** A call that ended without a usable response, so it is unknown whether it prepared any work. */
-    record Lost(@Nullable ParticipantName participant) implements RegisteredBranch {
+    record Lost(@Nullable ParticipantName participant, boolean abandoned) implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
             return Optional.ofNullable(participant);

@@ -70,7 +70,7 @@ public record CallTarget(String scheme, String host, int port, String path) {
         if (port >= 0) {
             return port;
         }
-        return scheme.equals("https") ? HTTPS_PORT : HTTP_PORT;
+        return scheme.equals("https") || scheme.equals("grpc") ? HTTPS_PORT : HTTP_PORT;
     }
 
     /** Returns the URL without user information and query, which may hold secrets. */

@@ -15,8 +15,6 @@ public final class UnsupportedClients implements Participation.Source {
 
     private static final String IMMEDIATE_WRITES =
             "its writes take effect immediately and stay when a global transaction aborts";
-    private static final String NO_PROPAGATION =
-            "its calls do not propagate the global transaction, so their effects stay when it aborts";
 
     private final ListableBeanFactory beans;
     private final Map<String, String> reasons;
@@ -36,8 +34,6 @@ public final class UnsupportedClients implements Participation.Source {
         defaults.put("io.r2dbc.spi.ConnectionFactory", IMMEDIATE_WRITES + "; use JDBC or JPA in global transactions");
         defaults.put("com.mongodb.client.MongoClient", IMMEDIATE_WRITES);
         defaults.put("org.springframework.data.redis.connection.RedisConnectionFactory", IMMEDIATE_WRITES);
-        defaults.put("io.grpc.Channel", NO_PROPAGATION);
-        defaults.put("okhttp3.OkHttpClient", NO_PROPAGATION);
         return defaults;
     }
 

@@ -33,7 +33,14 @@ public final class BranchContextFilter extends OncePerRequestFilter {
 
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
-        return !isInTransaction(request);
+        return !isInTransaction(request) || isGrpc(request);
+    }
+
+    /** A gRPC servlet's calls get their scope from the gRPC interceptor, and their responses must not be buffered. */
+    private static boolean isGrpc(HttpServletRequest request) {
+        String type = String.valueOf(request.getContentType());
+        return request.getProtocol().startsWith("HTTP/2")
+                && (type.equals("application/grpc") || type.startsWith("application/grpc+"));
     }
 
     /** Whether the request was made during a global transaction, enlisted or not. */

@@ -1,0 +1,88 @@
+package dev.concordat.participant.internal.grpc;
+
+import dev.concordat.participant.internal.incoming.Problem;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the headers and status codes of the HTTP contract to gRPC metadata and statuses. */
+public final class GrpcMapping {
+
+    /** The trailer with the last part of a problem's type. */
+    public static final String PROBLEM = "concordat-problem";
+
+    /** The problem of a call that reached another instance than the one that holds its conversation. */
+    public static final String HELD_ELSEWHERE = "held-elsewhere";
+
+    /** Explains why a streaming call is rejected. */
+    public static final String STREAMS_ARE_READ_ONLY = "streaming gRPC calls are read-only during a global transaction."
+            + " Write with unary calls, or give up atomicity with GlobalTransactionContext.outside(...) at the caller";
+
+    private GrpcMapping() {}
+
+    /** Returns all values of a header. */
+    public static List<String> values(Metadata metadata, String name) {
+        List<String> values = new ArrayList<>();
+        Iterable<String> found = metadata.getAll(key(name));
+        if (found != null) {
+            found.forEach(values::add);
+        }
+        return values;
+    }
+
+    /** Returns the last value of a header. */
+    public static @Nullable String value(Metadata metadata, String name) {
+        return metadata.get(key(name));
+    }
+
+    /** Replaces all of Concordat's headers, because an application may have copied those of another call. */
+    public static void replace(Metadata metadata, Map<String, String> headers) {
+        for (String name : metadata.keys()) {
+            if (name.startsWith("concordat-") && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+                metadata.discardAll(key(name));
+            }
+        }
+        headers.forEach((name, value) -> metadata.put(key(name), value));
+    }
+
+    /** Returns a copy. Metadata is not thread-safe, and belongs to gRPC once it is passed on. */
+    public static Metadata copy(Metadata metadata) {
+        Metadata copy = new Metadata();
+        copy.merge(metadata);
+        return copy;
+    }
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /** Returns an HTTP status code with the same consequences for the transaction. */
+    public static int httpStatus(Status status) {
+        return switch (status.getCode()) {
+            case OK -> 200;
+            case UNAVAILABLE -> 503;
+            case DEADLINE_EXCEEDED, CANCELLED -> 504;
+            default -> 500;
+        };
+    }
+
+    /** Returns the status of a call that the caller's starter fails. */
+    public static Status aborted(RuntimeException cause) {
+        return Status.ABORTED.withDescription(cause.getMessage()).withCause(cause);
+    }
+
+    /** Returns the status that reports a problem. */
+    public static Status status(Problem problem) {
+        Status status =
+                switch (problem.status()) {
+                    case Problem.BAD_REQUEST -> Status.INVALID_ARGUMENT;
+                    case Problem.NOT_IMPLEMENTED -> Status.UNIMPLEMENTED;
+                    case Problem.UNAVAILABLE -> Status.UNAVAILABLE;
+                    default -> Status.FAILED_PRECONDITION;
+                };
+        return status.withDescription(problem.slug() + ": " + problem.detail());
+    }
+}

@@ -1,0 +1,97 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.http.CallTarget;
+import java.net.URI;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The transaction context of the thread that starts a gRPC or OkHttp call, which may continue on other threads. */
+final class CallOrigin {
+
+    private static final AbortCause STRAY = new AbortCause(
+            "stray-thread",
+            "it was made on a thread without the transaction context, so it is read-only. Use"
+                    + " GlobalTransactionContext.wrap(...) or an executor bean");
+
+    private final OutgoingCalls calls;
+    private final BranchScope scope;
+    private final boolean stray;
+    private volatile @Nullable ContextSnapshot task;
+
+    private CallOrigin(OutgoingCalls calls, BranchScope scope, boolean stray) {
+        this.calls = calls;
+        this.scope = scope;
+        this.stray = stray;
+    }
+
+    /** Returns the current thread's context; empty outside global transactions. */
+    static Optional<CallOrigin> current(OutgoingCalls calls) {
+        return BranchScope.current()
+                .map(scope -> new CallOrigin(calls, scope, false))
+                .or(() -> BranchScope.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));
+    }
+
+    /** Opens one attempt, like {@link OutgoingCalls#open(URI, String)}. */
+    Optional<LenientCall> open(URI address, @Nullable String existingHeader) {
+        // Not rejected here, because the server may not be a participant.
+        return stray
+                ? openReadOnly(address, STRAY)
+                : calls.open(scope, address, existingHeader).map(call -> wrap(call, address, null));
+    }
+
+    /** Opens an attempt that gets no branch even on a listed host. A write there aborts for the given cause. */
+    Optional<LenientCall> openReadOnly(URI address, AbortCause cause) {
+        if (!needsBranch(address)) {
+            return calls.open(scope, address, null).map(call -> wrap(call, address, null));
+        }
+        calls.servers().warnReadOnly(address, cause);
+        return Optional.of(wrap(new ReadOnlyCall(scope, CallTarget.of(address)), address, cause));
+    }
+
+    private LenientCall wrap(OutgoingCall call, URI address, @Nullable AbortCause onWrite) {
+        return new LenientCall(calls, scope, call, address, onWrite);
+    }
+
+    private boolean needsBranch(URI address) {
+        return !scope.isReadOnly() && calls.isListed(address);
+    }
+
+    /** Makes the decision wait for {@link #bind()} or {@link #release()} if the call has a branch. Call it on the original thread. */
+    void track(URI address) {
+        if (needsBranch(address)) {
+            task = ContextSnapshot.capture().orElse(null);
+        }
+    }
+
+    /** Stops waiting for a call that was never sent. */
+    void release() {
+        ContextSnapshot tracked = task;
+        if (tracked != null) {
+            tracked.drop();
+        }
+    }
+
+    /** Binds the context to this thread, unless the call has no branch and outlives the transaction. */
+    BranchScope.Binding bind() {
+        ContextSnapshot tracked = task;
+        if (tracked != null) {
+            return tracked.begin();
+        }
+        if (stray || BranchScope.current().filter(scope::equals).isPresent()) {
+            return () -> {};
+        }
+        return scope.branches().isSealed() ? BranchScope.bindNone() : ContextSnapshot.beginTaskIn(scope);
+    }
+
+    void run(Runnable callback) {
+        BranchScope.Binding binding = bind();
+        try {
+            callback.run();
+        } finally {
+            binding.close();
+        }
+    }
+}

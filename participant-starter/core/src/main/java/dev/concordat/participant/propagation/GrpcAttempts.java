@@ -1,0 +1,140 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.grpc.GrpcMapping;
+import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.protocol.ReadOnlyHeader;
+import io.grpc.Attributes;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each attempt of a unary gRPC call its own branch, and counts the votes of the one whose response the application
+ * receives. A channel retries and hedges below its interceptors, where only a stream tracer sees the attempts. Thread-safe.
+ */
+final class GrpcAttempts extends ClientStreamTracer.Factory {
+
+    private static final int FAILED = 500;
+
+    private final Supplier<LenientCall> opener;
+    private final LenientCall first;
+    private final List<Attempt> attempts = new ArrayList<>();
+    private @Nullable BranchRefusedException refusal;
+    private boolean closed;
+
+    /** {@code opener} opens the attempts after the first. */
+    GrpcAttempts(LenientCall first, Supplier<LenientCall> opener) {
+        this.first = first;
+        this.opener = opener;
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        return new Attempt(info.isTransparentRetry());
+    }
+
+    private synchronized Map<String, String> open(Attempt attempt) {
+        if (!closed) {
+            try {
+                if (!attempts.isEmpty()) {
+                    attempt.call = opener.get();
+                    attempts.get(attempts.size() - 1).unprocessed = attempt.transparentRetry;
+                }
+                attempts.add(attempt);
+                return attempt.call.headers();
+            } catch (BranchRefusedException e) {
+                refusal = e;
+            }
+        }
+        // A tracer cannot stop the attempt, but can keep it from writing.
+        return Map.of(ReadOnlyHeader.NAME, new ReadOnlyHeader(Duration.ZERO).format());
+    }
+
+    /** Records all attempts, and returns the exception that replaces the call's result, if any. */
+    synchronized Optional<BranchRefusedException> close(Status status, Metadata trailers) {
+        closed = true;
+        if (attempts.isEmpty()) {
+            // Nothing was sent, so an error says nothing about the server.
+            int code = GrpcMapping.httpStatus(status);
+            respond(first, code == FAILED ? Problem.UNAVAILABLE : code, trailers);
+        }
+        Optional<Attempt> winner = refusal == null ? winner(status, trailers) : Optional.empty();
+        for (Attempt attempt : attempts) {
+            Metadata received = attempt.trailers;
+            Status own = attempt.status;
+            if (received != null) {
+                boolean discarded = own.isOk() && !(status.isOk() && winner.equals(Optional.of(attempt)));
+                respond(attempt.call, discarded ? FAILED : GrpcMapping.httpStatus(own), received);
+            } else if (attempt.unprocessed || (winner.isPresent() && own.getCode() == Status.Code.CANCELLED)) {
+                attempt.call.abandon();
+            } else {
+                attempt.call.onNoResponse((own.getCode() == Status.Code.CANCELLED ? status : own)
+                        .getCode()
+                        .name());
+            }
+        }
+        return Optional.ofNullable(refusal);
+    }
+
+    /** Falls back to the last success, in case another interceptor has replaced the trailers. */
+    private Optional<Attempt> winner(Status status, Metadata trailers) {
+        return attempts.stream()
+                .filter(attempt -> attempt.isSourceOf(trailers))
+                .findFirst()
+                .or(() -> attempts.stream()
+                        .filter(attempt -> status.isOk() && attempt.status.isOk())
+                        .reduce((earlier, later) -> later));
+    }
+
+    private void respond(LenientCall call, int status, Metadata trailers) {
+        try {
+            call.onResponse(status, name -> GrpcMapping.values(trailers, name));
+        } catch (BranchRefusedException e) {
+            refusal = e;
+        }
+    }
+
+    private final class Attempt extends ClientStreamTracer {
+        private final boolean transparentRetry;
+        private LenientCall call = first;
+        /** Whether gRPC knows that the server's application never saw this attempt. */
+        private boolean unprocessed;
+
+        private volatile @Nullable Metadata original;
+        private volatile @Nullable Metadata trailers;
+        /** An attempt that is still open when its call closes is being canceled. */
+        private volatile Status status = Status.CANCELLED;
+
+        Attempt(boolean transparentRetry) {
+            this.transparentRetry = transparentRetry;
+        }
+
+        boolean isSourceOf(Metadata delivered) {
+            return delivered.equals(original);
+        }
+
+        @Override
+        public void streamCreated(Attributes transport, Metadata headers) {
+            GrpcMapping.replace(headers, open(this));
+        }
+
+        @Override
+        public void inboundTrailers(Metadata received) {
+            original = received;
+            trailers = GrpcMapping.copy(received);
+        }
+
+        @Override
+        public void streamClosed(Status result) {
+            status = result;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.http.CallTarget;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
+import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
+import org.springframework.core.PriorityOrdered;
+
+/**
+ * Propagates the global transaction through a gRPC channel. Channel beans and the channels of Spring gRPC get this bean
+ * automatically. Add it to any other channel with {@code ManagedChannelBuilder.intercept}, after all other interceptors
+ * so that it runs first. The host lists are matched against {@code authority/service/method}. Thread-safe.
+ */
+public final class GrpcClientPropagation implements ClientInterceptor, PriorityOrdered {
+
+    /** Set on a call that propagates, so that adding the interceptor twice is harmless. */
+    private static final CallOptions.Key<Boolean> PROPAGATED =
+            CallOptions.Key.createWithDefault("concordat-propagated", false);
+
+    private final OutgoingCalls calls;
+
+    /** Creates an interceptor that opens its calls with {@code calls}. */
+    public GrpcClientPropagation(OutgoingCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Runs first, because another interceptor may continue on a thread without the transaction context. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        Optional<CallOrigin> origin = CallOrigin.current(calls);
+        if (origin.isEmpty() || options.getOption(PROPAGATED)) {
+            return next.newCall(method, options);
+        }
+        String authority = Objects.requireNonNullElseGet(options.getAuthority(), next::authority);
+        URI address = CallTarget.parse("grpc://" + authority + "/" + method.getFullMethodName());
+        if (calls.isExcluded(address)) {
+            return next.newCall(method, options);
+        }
+        CallOptions marked = options.withOption(PROPAGATED, true);
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                ? new GrpcUnaryCall<>(
+                        origin.get(),
+                        address,
+                        attempts -> next.newCall(method, marked.withStreamTracerFactory(attempts)))
+                : new GrpcStreamingCall<>(origin.get(), address, next.newCall(method, marked));
+    }
+}

@@ -1,0 +1,113 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.grpc.BranchServerCall;
+import dev.concordat.participant.internal.grpc.GrpcMapping;
+import dev.concordat.participant.internal.grpc.PlainCallListener;
+import dev.concordat.participant.internal.incoming.CallRejectedException;
+import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
+import dev.concordat.participant.internal.incoming.IncomingCall;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.participant.internal.incoming.RefusalLog;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.TransactionHeader;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.springframework.core.PriorityOrdered;
+
+/**
+ * Makes the calls that a gRPC server receives join the caller's global transaction. Spring gRPC applies this bean
+ * automatically. Add it to a hand-built server with {@code ServerBuilder.intercept}, after all other interceptors so
+ * that it runs first. Thread-safe.
+ */
+public final class GrpcServerPropagation implements ServerInterceptor, PriorityOrdered {
+
+    /** Set while a call has a scope, so that adding the interceptor twice is harmless. */
+    private static final Context.Key<Boolean> JOINED = Context.keyWithDefault("concordat-joined", false);
+
+    private final Supplier<Optional<IncomingCalls>> calls;
+    private final RefusalLog refusals = new RefusalLog();
+
+    /** At most one thread per open call; idle threads exit. They do not inherit the scope of their creator. */
+    private final Executor finisher = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(null, task, "concordat-grpc-response", 0, false);
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** For the auto-configuration; applications inject the bean. {@code calls} is empty without a participant name. */
+    public GrpcServerPropagation(Supplier<Optional<IncomingCalls>> calls) {
+        this.calls = calls;
+    }
+
+    /** Runs before Spring gRPC's exception handlers and security, whose responses need the trailers too. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Optional<IncomingCall> opened;
+        try {
+            opened = JOINED.get() ? Optional.empty() : open(call.getMethodDescriptor(), headers);
+        } catch (CallRejectedException e) {
+            Metadata trailers = new Metadata();
+            GrpcMapping.replace(
+                    trailers,
+                    Map.of(
+                            BranchesHeader.NAME,
+                            "",
+                            GrpcMapping.PROBLEM,
+                            e.problem().slug()));
+            call.close(GrpcMapping.status(e.problem()), trailers);
+            return new ServerCall.Listener<>() {};
+        }
+        if (opened.isEmpty()) {
+            return new PlainCallListener<>(next.startCall(call, headers));
+        }
+        return Contexts.interceptCall(
+                Context.current().withValue(JOINED, true), call, headers, (joined, metadata) -> new BranchServerCall<>(
+                                joined, opened.get(), finisher, refusals)
+                        .start(next, metadata));
+    }
+
+    private Optional<IncomingCall> open(MethodDescriptor<?, ?> method, Metadata headers) throws CallRejectedException {
+        String value = GrpcMapping.value(headers, TransactionHeader.NAME);
+        if (value == null) {
+            String marker = GrpcMapping.value(headers, ReadOnlyHeader.NAME);
+            return marker == null || calls.get().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(calls.get().orElseThrow().openReadOnly(marker));
+        }
+        IncomingCalls incoming = calls.get().orElseThrow(() -> new CallRejectedException(Problem.NOT_A_PARTICIPANT));
+        TransactionHeader header = IncomingCalls.parse(value);
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            throw new CallRejectedException(new Problem(
+                    Problem.NOT_IMPLEMENTED, "branch-refused", "Refused", GrpcMapping.STREAMS_ARE_READ_ONLY));
+        }
+        Optional<Holder> holder = incoming.holderLocator().findOtherHolder(header);
+        if (holder.isPresent()) {
+            throw new CallRejectedException(new Problem(
+                    Problem.CONFLICT,
+                    GrpcMapping.HELD_ELSEWHERE,
+                    "Held by another instance",
+                    "instance " + holder.get().instance() + " holds the local transaction of this global transaction"
+                            + " open. Nothing was done. Use a channel that reaches every instance (round_robin), or"
+                            + " route all calls of one transaction to one instance"));
+        }
+        return Optional.of(incoming.open(header));
+    }
+}

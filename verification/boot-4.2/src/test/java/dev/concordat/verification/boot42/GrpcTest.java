@@ -1,0 +1,439 @@
+package dev.concordat.verification.boot42;
+
+import static dev.concordat.verification.boot42.Stock.call;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
+import dev.concordat.participant.propagation.GrpcClientPropagation;
+import dev.concordat.participant.propagation.GrpcServerPropagation;
+import dev.concordat.test.CallerTransaction;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.test.ConcordatTester;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Ports;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.grpc.client.ChannelBuilderOptions;
+import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.grpc.server.exception.GrpcExceptionHandler;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+/** Runs Spring Boot's gRPC starters in a service without a servlet container, which calls itself. */
+@SpringBootTest(classes = GrpcTest.Application.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
+@ConcordatTest(stubbedCallees = false)
+@ExtendWith(OutputCaptureExtension.class)
+@DirtiesContext
+@Tag("long")
+class GrpcTest {
+
+    @AutoClose
+    private static final LocalPostgres SERVER = LocalPostgres.start();
+
+    private static final Database DATABASE = SERVER.createDatabase();
+    private static final int PORT = Ports.free();
+    private static final GlobalTransactionOptions CONVERSATION =
+            GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_REQUEST);
+
+    @Autowired
+    private GlobalTransactionTemplate global;
+
+    @Autowired
+    private GrpcChannelFactory channels;
+
+    @Autowired
+    private GrpcClientPropagation propagation;
+
+    @Autowired
+    private ManagedChannel hedging;
+
+    @Autowired
+    private ConcordatTester concordat;
+
+    @Autowired
+    private JdbcClient jdbc;
+
+    @Autowired
+    private Stock stock;
+
+    private ManagedChannel channel;
+
+    private static Map<String, Object> settings(int port) {
+        return Map.of(
+                "spring.application.name",
+                "stock",
+                "spring.cloud.compatibility-verifier.enabled",
+                false,
+                "spring.datasource.url",
+                DATABASE.url(),
+                "spring.datasource.username",
+                DATABASE.user(),
+                "spring.datasource.password",
+                DATABASE.password(),
+                "spring.grpc.server.port",
+                port,
+                "concordat.propagation.hosts",
+                "127.0.0.1",
+                "concordat.propagation.excluded-hosts",
+                "excluded.test",
+                "concordat.await-completion",
+                "10s");
+    }
+
+    @DynamicPropertySource
+    static void properties(DynamicPropertyRegistry registry) {
+        settings(PORT).forEach((name, value) -> registry.add(name, () -> value));
+    }
+
+    @BeforeEach
+    void reset() {
+        jdbc.sql("create table if not exists items (name text); delete from items")
+                .update();
+        stock.attempts.set(0);
+        stock.stalled.drainPermits();
+        channel = channelTo(PORT);
+    }
+
+    /** A server rolls a canceled call back after the caller has moved on. */
+    @AfterEach
+    void nothingStaysPrepared() {
+        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(() -> jdbc.sql(
+                        "select gid from pg_prepared_xacts")
+                .query()
+                .listOfRows()
+                .isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "async", "locked"})
+    void aCallCommitsAndAbortsWithItsTransaction(String item) {
+        concordat.abortNextCommit();
+        assertThatThrownBy(() -> commit(() -> call(channel, item)))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThat(items()).isEmpty();
+
+        commit(() -> call(channel, item));
+        assertThat(items()).containsExactly(item);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"error", "thrown"})
+    void aFailedCallLeavesNothing(String item) {
+        commit(() -> {
+            assertFails(() -> call(channel, item));
+            call(channel, "kept");
+        });
+        assertThat(items()).containsExactly("kept");
+    }
+
+    @Test
+    void theCommitWaitsForAnAsynchronousCallAndItsCallback() {
+        commit(() -> start("first", () -> call(channel, "second")));
+        assertThat(items()).containsExactlyInAnyOrder("first", "second");
+    }
+
+    @Test
+    void aDeadlineIsALostCall() {
+        assertAborts(
+                "lost-call",
+                () -> assertFails(() -> ClientCalls.blockingUnaryCall(
+                        channel, Stock.ADD, CallOptions.DEFAULT.withDeadlineAfter(0, TimeUnit.SECONDS), "stalled")));
+    }
+
+    @Test
+    void aBrokenStreamIsALostCall() {
+        assertAborts("lost-call", () -> {
+            start("stalled", () -> {});
+            await().atMost(Duration.ofMinutes(1)).until(stock.stalled::tryAcquire);
+            channel.shutdownNow();
+        });
+    }
+
+    @Test
+    void aResponseFromAThreadWithoutTheContextAborts() {
+        assertAborts("vote-refused", () -> call(channel, "unseen"));
+    }
+
+    @Test
+    void aChannelsRetryGetsItsOwnBranch() {
+        Channel retrying = customized(builder -> builder.defaultServiceConfig(policy(
+                "retryPolicy",
+                Map.of(
+                        "maxAttempts",
+                        2.0,
+                        "initialBackoff",
+                        "0.01s",
+                        "maxBackoff",
+                        "0.01s",
+                        "backoffMultiplier",
+                        1.0,
+                        "retryableStatusCodes",
+                        List.of("UNAVAILABLE")))));
+        commit(() -> call(retrying, "retried"));
+        assertThat(items()).containsExactly("retried");
+    }
+
+    @Test
+    void onlyTheWinningHedgeOfAChannelBeanCommits() {
+        commit(() -> call(hedging, "hedged"));
+        assertThat(items()).containsExactly("hedged");
+    }
+
+    @Test
+    void aCalledServiceMayHedge() {
+        commit(() -> call(channel, "nested"));
+        assertThat(items()).containsExactly("hedged");
+    }
+
+    @Test
+    void aConversationFindsItsInstance() {
+        int port = Ports.free();
+        try (ConfigurableApplicationContext other = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .properties(settings(port))
+                .initializers(context ->
+                        context.getBeanFactory().registerSingleton("coordinator", concordat.connectionDetails()))
+                .run()) {
+            assertThat(other.isRunning()).isTrue();
+            Channel second = channelTo(port);
+            AtomicInteger turn = new AtomicInteger();
+            ClientInterceptor roundRobin = new ClientInterceptor() {
+                @Override
+                public <Q, R> ClientCall<Q, R> interceptCall(
+                        MethodDescriptor<Q, R> method, CallOptions options, Channel first) {
+                    return (turn.getAndIncrement() % 2 == 0 ? first : second).newCall(method, options);
+                }
+            };
+            Channel balanced = ClientInterceptors.intercept(channel, roundRobin, propagation);
+
+            String seen = global.execute(CONVERSATION, transaction -> {
+                call(balanced, "held");
+                assertThatThrownBy(() -> call(second, "astray")).hasMessageContaining("held-elsewhere");
+                return call(balanced, "count");
+            });
+
+            assertThat(seen).isEqualTo("1");
+            assertThat(items()).containsExactly("held");
+        }
+    }
+
+    @Test
+    void anUnlistedHostIsReadOnly() {
+        Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
+        commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
+        assertAborts("unlisted-host", () -> assertFails(() -> call(unlisted, "plain")));
+    }
+
+    @Test
+    void anExcludedHostCommitsImmediately() {
+        Channel excluded = customized(builder -> builder.overrideAuthority("excluded.test"));
+        commit(() -> {
+            assertFails(() -> call(excluded, "error"));
+            assertThat(items()).containsExactly("error");
+        });
+    }
+
+    @Test
+    void aStreamMayReadButNotWrite() {
+        commit(() -> assertThat(stream(channel, "count")).containsExactly("0"));
+        assertAborts("streaming-call", () -> assertThatThrownBy(() -> stream(channel, "plain"))
+                .hasMessageContaining("Write with unary calls"));
+    }
+
+    @Test
+    void aStrayThreadMayNotWrite() {
+        assertAborts("stray-thread", () -> CompletableFuture.runAsync(
+                        () -> assertFails(() -> call(channel, "plain")), task -> new Thread(task).start())
+                .join());
+    }
+
+    @Test
+    void aListedServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+        Server server = ServerBuilder.forPort(0)
+                .executor(task -> new Thread(GlobalTransactionContext.outside(task)).start())
+                .addService(stock)
+                .build()
+                .start();
+        try {
+            Channel plain = channelTo(server.getPort());
+            commit(() -> {
+                assertFails(() -> call(plain, "error"));
+                call(plain, "count");
+                stream(plain, "count");
+                call(channel, "kept");
+            });
+            assertThat(items()).containsExactlyInAnyOrder("error", "kept");
+            assertThat(log).containsOnlyOnce("responded without Concordat-Branches");
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void theTestKitCallsAHandBuiltServer(@Autowired GrpcServerPropagation joining) throws IOException {
+        Server server = ServerBuilder.forPort(0)
+                .addService(stock)
+                .intercept(joining)
+                .intercept(joining)
+                .build()
+                .start();
+        try {
+            CallerTransaction transaction = concordat.begin();
+            Channel enlisted = ClientInterceptors.intercept(
+                    channelTo(server.getPort()), transaction.grpc().interceptor());
+            call(enlisted, "plain");
+            assertFails(() -> call(enlisted, "thrown"));
+            assertThatThrownBy(() -> stream(enlisted, "streamed")).hasMessageContaining("UNIMPLEMENTED");
+            assertThat(items()).isEmpty();
+            transaction.commit();
+            assertThat(items()).containsExactly("plain");
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void aMalformedHeaderIsRejected() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("concordat-transaction", Metadata.ASCII_STRING_MARSHALLER), "nonsense");
+        Channel malformed = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        assertThatThrownBy(() -> call(malformed, "plain")).hasMessageContaining("INVALID_ARGUMENT");
+        assertThat(items()).isEmpty();
+    }
+
+    private void commit(Runnable work) {
+        global.execute(transaction -> {
+            work.run();
+            return true;
+        });
+    }
+
+    private void assertAborts(String reason, Runnable work) {
+        assertThatThrownBy(() -> commit(work))
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
+                        .isEqualTo(reason));
+        assertThat(items()).isEmpty();
+    }
+
+    private static void assertFails(Runnable call) {
+        assertThatThrownBy(call::run).isInstanceOf(StatusRuntimeException.class);
+    }
+
+    private void start(String request, Runnable onResponse) {
+        ClientCalls.asyncUnaryCall(channel.newCall(Stock.ADD, CallOptions.DEFAULT), request, new StreamObserver<>() {
+            @Override
+            public void onNext(String response) {
+                onResponse.run();
+            }
+
+            @Override
+            public void onError(Throwable failure) {}
+
+            @Override
+            public void onCompleted() {}
+        });
+    }
+
+    private static List<String> stream(Channel target, String request) {
+        List<String> responses = new ArrayList<>();
+        ClientCalls.blockingServerStreamingCall(target, Stock.STREAM, CallOptions.DEFAULT, request)
+                .forEachRemaining(responses::add);
+        return responses;
+    }
+
+    private List<String> items() {
+        return jdbc.sql("select name from items")
+                .query((row, index) -> row.getString(1))
+                .list();
+    }
+
+    private ManagedChannel channelTo(int port) {
+        return channels.createChannel("127.0.0.1:" + port);
+    }
+
+    private Channel customized(Consumer<NettyChannelBuilder> customizer) {
+        return channels.createChannel(
+                "127.0.0.1:" + PORT,
+                ChannelBuilderOptions.defaults()
+                        .<NettyChannelBuilder>withCustomizer((target, builder) -> customizer.accept(builder)));
+    }
+
+    private static Map<String, ?> policy(String name, Map<String, ?> values) {
+        return Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of("service", "Stock")), name, values)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration(
+            exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class})
+    @Import(Stock.class)
+    static class Application {
+
+        @Bean
+        ManagedChannel hedging() {
+            return ManagedChannelBuilder.forAddress("127.0.0.1", PORT)
+                    .usePlaintext()
+                    .defaultServiceConfig(policy("hedgingPolicy", Map.of("maxAttempts", 2.0, "hedgingDelay", "0.01s")))
+                    .build();
+        }
+
+        /** Activates Spring gRPC's interceptor that closes failed calls itself. */
+        @Bean
+        GrpcExceptionHandler exceptionHandler() {
+            return failure -> Status.INTERNAL.asException();
+        }
+    }
+}
