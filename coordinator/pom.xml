@@ -239,6 +239,7 @@
           <include>history.md</include>
           <include>limitations.md</include>
           <include>locks.md</include>
+          <include>consistent-reads.md</include>
           <include>metrics.md</include>
           <include>operations.md</include>
           <include>performance.md</include>

@@ -51,6 +51,7 @@ class ArchitectureTest {
             "InDoubtBranch",
             "Prepare",
             "Propagation",
+            "SnapshotUnavailableException",
             "StrayThreadException",
             "ToleratesRollback",
             "UnknownOutcomeException",

@@ -19,6 +19,12 @@ public record AbortHeader(String reason, String cause) {
     /** The reason when the transaction exceeded a limit. */
     public static final String TOO_LARGE = "too-large";
 
+    /** The reason when a call of a consistent read tried to write, or to read data outside the snapshot. */
+    public static final String NOT_IN_SNAPSHOT = "not-in-snapshot";
+
+    /** The reason when a call of a consistent read has lost its snapshot, so that a new read may succeed. */
+    public static final String SNAPSHOT_UNAVAILABLE = "snapshot-unavailable";
+
     public AbortHeader {
         reason = BranchesHeader.Entry.printable(reason);
         cause = BranchesHeader.Entry.printable(cause);

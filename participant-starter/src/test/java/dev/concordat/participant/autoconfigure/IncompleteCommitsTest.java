@@ -42,7 +42,8 @@ class IncompleteCommitsTest {
                         "concordat.coordinator.urls=" + coordinator.url(),
                         "concordat.await-completion=" + awaitCompletion)
                 .run(context -> {
-                    context.getBean(MeterBinder.class).bindTo(registry);
+                    context.getBean("concordatInitiatorMeters", MeterBinder.class)
+                            .bindTo(registry);
                     commit(context.getBean(GlobalTransactionTemplate.class));
                     commit(context.getBean(GlobalTransactionTemplate.class));
                 });

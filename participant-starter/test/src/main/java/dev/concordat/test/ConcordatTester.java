@@ -28,6 +28,11 @@ public interface ConcordatTester {
     /** Delivers every decision twice, as a coordinator may after a leader change. */
     void duplicatePhaseTwo();
 
+    /** Makes the next consistent read fail with a {@code SnapshotUnavailableException} before its method runs. */
+    default void failNextSnapshot() {
+        throw new UnsupportedOperationException("This tester does not support consistent reads");
+    }
+
     /** Begins a transaction in which the test is the initiator and calls the application's endpoints. */
     CallerTransaction begin();
 

@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.InitiatorSettings;
 import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
+import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.initiator.UnconfiguredTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
@@ -41,7 +42,12 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
-@Import({OnePhaseConfiguration.class, DiscoveryConfiguration.class, LockConfiguration.class, ClustersConfiguration.class
+@Import({
+    OnePhaseConfiguration.class,
+    DiscoveryConfiguration.class,
+    LockConfiguration.class,
+    ClustersConfiguration.class,
+    SnapshotConfiguration.class
 })
 class ConcordatAutoConfiguration {
 
@@ -89,6 +95,7 @@ class ConcordatAutoConfiguration {
             IncompleteCommits incomplete,
             OnePhaseCommits onePhase,
             ObjectProvider<OwnBranches> ownBranches,
+            SnapshotReader snapshots,
             TransactionLocks locks) {
         if (identity.missingSetting() != null) {
             return new UnconfiguredTransactionTemplate(identity.missingSetting());
@@ -113,6 +120,7 @@ class ConcordatAutoConfiguration {
                         incomplete,
                         SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
                 .withOnePhase(onePhase)
+                .withSnapshots(snapshots)
                 .withLocks(locks);
     }
 

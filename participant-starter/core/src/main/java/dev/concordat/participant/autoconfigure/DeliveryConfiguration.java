@@ -22,6 +22,7 @@ import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.internal.settings.OwnAddress;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -96,6 +97,7 @@ class DeliveryConfiguration {
             LeaseTerms terms,
             Clusters clusters,
             ClusterRecovery recovery,
+            ObjectProvider<SnapshotOrders> snapshots,
             ObjectProvider<ObservationRegistry> observations,
             ConcordatProperties properties,
             Identity identity,
@@ -109,6 +111,7 @@ class DeliveryConfiguration {
         destroyAfterDataSources(context.getBeanFactory());
         // Creating the client validates its settings.
         clusters.defaultCluster().client();
+        SnapshotOrders orders = snapshots.getIfAvailable();
         ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
         OrderDelivery.Settings settings = new OrderDelivery.Settings(
                 identity.participant(),
@@ -135,6 +138,7 @@ class DeliveryConfiguration {
                                 terms),
                         resource,
                         phaseTwo,
+                        orders,
                         registry),
                 terms::onApplicationStarted,
                 interval);

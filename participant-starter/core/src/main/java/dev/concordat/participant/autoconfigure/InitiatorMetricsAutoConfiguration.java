@@ -3,12 +3,16 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.branch.OnePhaseOutcome;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.OnePhaseCommits;
+import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Locale;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -45,6 +49,23 @@ class InitiatorMetricsAutoConfiguration {
                         .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                         .register(registry);
             }
+        };
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatSnapshotMeters")
+    MeterBinder concordatSnapshotMeters(ObjectProvider<SnapshotReader> reader, ObjectProvider<SnapshotOrders> orders) {
+        ParticipantMetric reads = ParticipantMetric.SNAPSHOT_READS;
+        ParticipantMetric open = ParticipantMetric.SNAPSHOTS_OPEN;
+        return registry -> {
+            reader.ifAvailable(bean -> bean.addListener(outcome -> Counter.builder(reads.getName())
+                    .description(reads.description())
+                    .tag("outcome", outcome)
+                    .register(registry)
+                    .increment()));
+            orders.ifAvailable(bean -> Gauge.builder(open.getName(), bean::openCount)
+                    .description(open.description())
+                    .register(registry));
         };
     }
 }

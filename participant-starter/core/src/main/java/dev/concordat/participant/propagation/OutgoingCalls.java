@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -86,6 +87,9 @@ public final class OutgoingCalls {
         }
         CallTarget callTarget = CallTarget.of(address);
         HostRules.Mode mode = hosts.classify(callTarget);
+        if (scope.snapshot().isPresent()) {
+            return SnapshotCall.open(scope, callTarget, mode, acceptsStubs);
+        }
         if (scope.isReadOnly()) {
             scope.markRead();
         } else if (mode == HostRules.Mode.LISTED) {
@@ -98,6 +102,9 @@ public final class OutgoingCalls {
     private Optional<OutgoingCall> openOnStrayThread(BranchScope origin, URI address) {
         CallTarget callTarget = CallTarget.of(address);
         HostRules.Mode mode = hosts.classify(callTarget);
+        if (mode != HostRules.Mode.EXCLUDED) {
+            SnapshotGuard.rejectStrayThread(origin);
+        }
         if (mode == HostRules.Mode.LISTED && !origin.isReadOnly()) {
             Guards.WRITES.rejectStrayThread();
             // The transaction has ended in the meantime.

@@ -72,6 +72,11 @@ final class DefaultTester implements ConcordatTester {
     }
 
     @Override
+    public void failNextSnapshot() {
+        coordinator.faults().failNextSnapshot();
+    }
+
+    @Override
     public CallerTransaction begin() {
         return new ScriptedTransaction(coordinator.transactions(), context);
     }

@@ -27,6 +27,7 @@ public final class CoordinatorClient {
     private final CompletionWaiter completion;
     private final OutcomeClient outcomes;
     private final LeaseClient leases;
+    private final CutClient cuts;
     private final ClusterStateClient clusterState;
     private final ParticipantDirectory participants;
     private final boolean awaitsCompletion;
@@ -45,6 +46,7 @@ public final class CoordinatorClient {
         this.completion = new CompletionWaiter(transport);
         this.outcomes = new OutcomeClient(transport);
         this.leases = new LeaseClient(transport);
+        this.cuts = new CutClient(transport);
         this.clusterState = new ClusterStateClient(transport);
         this.participants = new ParticipantDirectory(transport);
     }
@@ -159,5 +161,10 @@ public final class CoordinatorClient {
     /** Deregisters an instance. Makes at most one attempt per node, because the lease expires anyway. */
     public void deregister(ParticipantName participant, String instance, Duration budget) {
         leases.deregister(participant, instance, budget);
+    }
+
+    /** Returns the client for consistent reads. */
+    public CutClient cuts() {
+        return cuts;
     }
 }

@@ -137,6 +137,11 @@ final class CoordinatorTransport {
      * @param nodeOffset 0 for the preferred node, 1 for the next
      */
     NodeResponse sendOnce(int nodeOffset, String path, String body, Duration timeout) throws IOException {
+        return sendOnce(nodeOffset, path, Map.of(), body, timeout);
+    }
+
+    NodeResponse sendOnce(int nodeOffset, String path, Map<String, String> headers, String body, Duration timeout)
+            throws IOException {
         String refusal = clusterCheck.refusal();
         if (refusal != null) {
             throw new IOException(refusal);
@@ -145,8 +150,7 @@ final class CoordinatorTransport {
         if (node == null) {
             throw new IOException(noNodesMessage());
         }
-        NodeResponse response =
-                new HttpCall(connections, request("POST", path, body, Map.of(), node, timeout)).finish();
+        NodeResponse response = new HttpCall(connections, request("POST", path, body, headers, node, timeout)).finish();
         preferLeader(response.header(LeaderHeader.NAME));
         return response;
     }

@@ -1,10 +1,12 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.PollResponse;
 import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,6 +24,7 @@ public final class PollClient {
     private final CoordinatorTransport transport;
     private final AtomicInteger skipped = new AtomicInteger();
     private final AtomicInteger probes = new AtomicInteger();
+    private volatile Map<String, String> headers = Map.of();
 
     PollClient(CoordinatorTransport transport) {
         this.transport = transport;
@@ -33,6 +36,11 @@ public final class PollClient {
             skipped.set(0);
             listener.run();
         });
+    }
+
+    /** Announces in every poll that this instance accepts the orders of cuts. */
+    public void consentToSnapshots() {
+        headers = Map.of(CutOrder.CONSENT_HEADER, CutOrder.CONSENT);
     }
 
     /** Returns the number of coordinators. */
@@ -56,8 +64,8 @@ public final class PollClient {
         try {
             Duration limit =
                     Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
-            NodeResponse response =
-                    transport.sendOnce(nodeOffset, PollRequest.PATH, Json.wire().write(request), limit);
+            NodeResponse response = transport.sendOnce(
+                    nodeOffset, PollRequest.PATH, headers, Json.wire().write(request), limit);
             if (response.status() != 200) {
                 String line = response.body().replaceAll("\\s+", " ");
                 throw new IOException("status " + response.status() + " "

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class BranchScope {
     private volatile boolean hasRead;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile boolean lockedByCaller;
+    private volatile @Nullable SnapshotHeader snapshot;
 
     /** Creates a scope whose participants prepare when their calls return. */
     public BranchScope(TransactionId transaction, BranchRegistry registry, Duration timeLeft, LongSupplier nanos) {
@@ -102,6 +104,18 @@ public final class BranchScope {
         BranchRegistry registry = BranchRegistry.ofCall(new BranchId("0"), new ParticipantName("unlisted"));
         return new BranchScope(
                 UNDISCLOSED, registry, timeLeft, nanos, PrepareMode.ON_RETURN, OwningCluster.STANDARD, true);
+    }
+
+    /** Creates the read-only scope of a consistent read, whose statements and calls must all use this snapshot. */
+    public static BranchScope ofSnapshot(SnapshotHeader snapshot, LongSupplier nanos) {
+        BranchScope scope = readOnly(snapshot.timeLeft(), nanos);
+        scope.snapshot = snapshot;
+        return scope;
+    }
+
+    /** Returns the snapshot if this is the scope of a consistent read. */
+    public Optional<SnapshotHeader> snapshot() {
+        return Optional.ofNullable(snapshot);
     }
 
     /** Returns the scope that is bound to the current thread, if any. */

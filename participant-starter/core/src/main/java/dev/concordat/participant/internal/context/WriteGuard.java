@@ -39,6 +39,12 @@ public record WriteGuard<E extends RuntimeException>(
      * @return the exception to throw
      */
     public E rejectWrite(BranchScope scope, String description, @Nullable Throwable cause) {
+        if (scope.snapshot().isPresent()) {
+            String detail = "a snapshot is read-only, but " + description
+                    + ". Write or lock before or after the method that reads the snapshot";
+            scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.NOT_IN_SNAPSHOT, detail));
+            return readOnlyWrite.create(scope.transaction(), detail, cause);
+        }
         scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, description));
         return readOnlyWrite.create(scope.transaction(), BranchScope.explainRejection(description), cause);
     }

@@ -14,6 +14,9 @@ import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
+import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.PollOrder;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +41,7 @@ final class ClusterDelivery {
 
     private final Settings settings;
     private final Lease lease;
+    private final @Nullable SnapshotOrders snapshots;
     private final OrderExecutor executor;
     private final OrderPoller poller;
     private final CallbackMonitor monitor;
@@ -57,13 +61,20 @@ final class ClusterDelivery {
             Cluster cluster,
             ResourceRouter resource,
             PhaseTwo phaseTwo,
+            @Nullable SnapshotOrders snapshots,
             ObservationRegistry observations) {
         this.settings = settings;
         this.lease = lease;
+        this.snapshots = snapshots;
         CoordinatorClient coordinators = cluster.client();
         this.executor = new OrderExecutor(phaseTwo, cluster.asOwner(true), settings.channel(), observations);
         PollClient polls = coordinators.polls();
-        this.poller = new OrderPoller(polls, settings.participant(), settings.channel(), executor::execute);
+        if (snapshots != null) {
+
+            polls.consentToSnapshots();
+        }
+        this.poller =
+                new OrderPoller(polls, settings.participant(), settings.channel(), order -> execute(order, cluster));
         polls.onNewLeader(poller::reconnect);
         Supplier<Optional<ParticipantBacklog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
         SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
@@ -78,6 +89,17 @@ final class ClusterDelivery {
                 backlog,
                 new InDoubtResolver(settings.participant(), resource, cluster, phaseTwo, Duration.ZERO)::run,
                 settings.names());
+    }
+
+    /** The orders of cuts have no branches, and their results are sent separately. */
+    private List<BranchResult> execute(PollOrder order, Cluster cluster) {
+        if (!order.branches().isEmpty()) {
+            return executor.execute(order);
+        }
+        if (snapshots != null && order.cut() != null && cluster.id().equals(order.coordinator())) {
+            snapshots.execute(cluster, order.action(), order.cut());
+        }
+        return List.of();
     }
 
     /** Registers this instance in the background, and keeps renewing its lease. */
@@ -107,11 +129,19 @@ final class ClusterDelivery {
     /** A cluster that has accepted a channel keeps supporting it, so polling is not stopped by a renewal that fails. */
     private synchronized void applyLeaseStatus() {
         if (lease.status().isRegistered()) {
+            if (snapshots != null && registrationKind == null && lease.status().kind() == Kind.CALLBACKS) {
+                LOG.warn(
+                        "Consistent reads of this instance will fail, because it receives callbacks instead of polling."
+                                + " Set concordat.participant.delivery=auto, and upgrade older coordinators");
+            }
             registrationKind = lease.status().kind();
         }
         firstRenewal.countDown();
         if (!stopped && isPolling()) {
             monitor.clear();
+            if (snapshots != null) {
+                snapshots.start();
+            }
             poller.start();
         }
     }

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import dev.concordat.protocol.ParticipantName;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -56,11 +57,12 @@ public final class OrderDelivery {
             Function<Cluster, Lease> leases,
             ResourceRouter resource,
             PhaseTwo phaseTwo,
+            @Nullable SnapshotOrders snapshots,
             ObservationRegistry observations) {
         this.settings = settings;
         this.clusters = clusters;
-        this.factory = cluster ->
-                new ClusterDelivery(settings, leases.apply(cluster), cluster, resource, phaseTwo, observations);
+        this.factory = cluster -> new ClusterDelivery(
+                settings, leases.apply(cluster), cluster, resource, phaseTwo, snapshots, observations);
         this.defaultDelivery = factory.apply(clusters.defaultCluster());
         byCluster.put(clusters.defaultCluster().id(), defaultDelivery);
     }

@@ -47,6 +47,7 @@ public final class CacheListener
 
     /** Adds a listener to a session factory if it has a second-level cache. */
     public static void register(SessionFactoryImplementor sessionFactory) {
+        SnapshotCacheContributor.rejectReadsIfAbsent(sessionFactory);
         if (!sessionFactory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
             return;
         }

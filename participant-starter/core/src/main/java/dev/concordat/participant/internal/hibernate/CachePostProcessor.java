@@ -9,12 +9,17 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.hibernate.SessionFactory;
+import org.hibernate.cfg.AvailableSettings;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.ResourceLoaderAware;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.ResourceLoader;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 
@@ -34,6 +39,23 @@ public final class CachePostProcessor implements BeanPostProcessor, SmartInitial
     @Override
     public int getOrder() {
         return LOWEST_PRECEDENCE;
+    }
+
+    /** Adds {@link SnapshotCacheContributor} to a factory that is about to be built. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractEntityManagerFactoryBean factory) {
+            factory.getJpaPropertyMap()
+                    .putIfAbsent(
+                            AvailableSettings.CLASSLOADERS,
+                            List.of(SnapshotCacheContributor.classLoader(factory.getBeanClassLoader())));
+        } else if (bean instanceof ResourceLoaderAware factory
+                && isLocalSessionFactoryBean(bean.getClass())
+                && new BeanWrapperImpl(bean).getPropertyValue("resourceLoader") instanceof ResourceLoader resources) {
+            factory.setResourceLoader(
+                    new DefaultResourceLoader(SnapshotCacheContributor.classLoader(resources.getClassLoader())));
+        }
+        return bean;
     }
 
     @Override

@@ -55,6 +55,11 @@ public interface HolderLocator {
                 : findRemoteHolder(header.transaction());
     }
 
+    /** Returns the instance with this name. */
+    default Holder findInstance(String instance) {
+        return new Holder(instance, null);
+    }
+
     /** Records that the holder responded at its URL. */
     default void markReachable(Holder holder) {}
 }

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.Vote;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class IncomingCall {
         BranchesHeader branches = header(failed, status, problem);
         Map<String, String> fields = new LinkedHashMap<>();
         abortHeader().ifPresent(value -> fields.put(AbortHeader.NAME, value));
+        scope.snapshot().ifPresent(snapshot -> fields.put(SnapshotHeader.ECHO, snapshot.echo()));
         if (!scope.isReadOnly()) {
             fields.put(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
         }
@@ -75,7 +77,9 @@ public final class IncomingCall {
         return scope.branches()
                 .globalAbortCause()
                 .filter(cause -> scope.isReadOnly())
-                .map(cause -> Problem.rejectedWrite(cause.detail()));
+                .map(cause -> scope.snapshot().isPresent()
+                        ? Problem.notInSnapshot(cause.detail())
+                        : Problem.rejectedWrite(cause.detail()));
     }
 
     /** Records that the request continues asynchronously after the handler returns. */

@@ -7,9 +7,12 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.ClusterIds;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +60,10 @@ public record IncomingCalls(
 
     /** Opens a call with this value of {@link ReadOnlyHeader#NAME}. Its scope rejects writes. */
     public IncomingCall openReadOnly(String marker) {
-        BranchScope scope = BranchScope.readOnly(ReadOnlyHeader.parse(marker).timeLeft(), System::nanoTime);
+        BranchScope scope = SnapshotHeader.parse(marker)
+                .map(snapshot -> BranchScope.ofSnapshot(snapshot, System::nanoTime))
+                .orElseGet(
+                        () -> BranchScope.readOnly(ReadOnlyHeader.parse(marker).timeLeft(), System::nanoTime));
         return new IncomingCall(scope, Withdrawal.NONE, true);
     }
 
@@ -86,5 +92,14 @@ public record IncomingCalls(
                     Problem.UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done"));
         }
         return new IncomingCall(scope, withdrawal, header.redirectsReported(), header.acceptsCompactBranches());
+    }
+
+    /** Returns the other instance to which a call must be forwarded, because only that one can read the snapshot. */
+    public Optional<HolderLocator.Holder> findSnapshotHolder(SnapshotHeader snapshot) {
+        return snapshot.handlesOf(participant).stream()
+                .flatMap(handle -> Stream.ofNullable(handle.instance()))
+                .filter(holder -> !holder.equals(instance) && !snapshot.forwarded())
+                .findFirst()
+                .map(holderLocator::findInstance);
     }
 }

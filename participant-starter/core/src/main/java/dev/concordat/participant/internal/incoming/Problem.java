@@ -31,6 +31,11 @@ public record Problem(int status, String slug, String title, String detail) {
                 BranchScope.explainRejection(cause).replaceAll("[^\\x20-\\x7e]", " "));
     }
 
+    /** Returns the problem of a call that fails its consistent read. */
+    public static Problem notInSnapshot(String cause) {
+        return new Problem(CONFLICT, "not-in-snapshot", "Not in the snapshot", cause.replaceAll("[^\\x20-\\x7e]", " "));
+    }
+
     public byte[] json() {
         String json = "{\"type\":\"urn:concordat:problem:" + slug + "\",\"title\":\"" + title + "\",\"status\":"
                 + status + ",\"detail\":\"" + detail.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";

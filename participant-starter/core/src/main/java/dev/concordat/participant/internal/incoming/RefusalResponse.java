@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.incoming;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,9 @@ public record RefusalResponse(BranchRefusedException refusal) {
 
     public Problem problem() {
         String detail = String.valueOf(refusal.getMessage()).replaceAll("[^\\x20-\\x7e]", " ");
+        if (BranchScope.current().flatMap(BranchScope::snapshot).isPresent()) {
+            return Problem.notInSnapshot(detail);
+        }
         return refusal.isOverload()
                 ? new Problem(Problem.UNAVAILABLE, "overloaded", "Not accepting branches", detail)
                 : new Problem(Problem.CONFLICT, "branch-refused", "Refused", detail);

@@ -26,6 +26,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final LocalTransactionSuspender suspender;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile OnePhaseCommits onePhase = OnePhaseCommits.disabled();
+    private volatile SnapshotReader snapshots;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -46,7 +47,14 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             IncompleteCommits incomplete,
             Supplier<OwnBranches> ownBranches) {
         this.initiator = new Initiator(clusters, settings, incomplete, ownBranches);
+        this.snapshots = new SnapshotReader(clusters, settings.timeout(), () -> null);
         this.suspender = new LocalTransactionSuspender(managers);
+    }
+
+    /** Sets the reader of snapshots, and returns this template. */
+    public CoordinatedTransactionTemplate withSnapshots(SnapshotReader reader) {
+        snapshots = reader;
+        return this;
     }
 
     /** Sets where transactions acquire their locks, and returns this template. */
@@ -70,6 +78,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        SnapshotReader.validate(options);
         boolean active = BranchScope.current().isPresent();
         requireTransactionForLocks(options, active);
         return switch (options.propagation()) {
@@ -135,6 +144,9 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private <T extends @Nullable Object, E extends Throwable> T begin(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        if (!options.snapshot().isEmpty()) {
+            return snapshots.read(options, callback);
+        }
         BranchScope scope = initiator.begin(options);
         scope.useLocks(locks);
         onePhase.onBegin(scope, options);

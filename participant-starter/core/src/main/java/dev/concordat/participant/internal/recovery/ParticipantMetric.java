@@ -49,6 +49,21 @@ public enum ParticipantMetric implements MeterDocumentation {
             return new KeyName[] {() -> "outcome"};
         }
     },
+    SNAPSHOTS_OPEN("concordat.snapshots.open", "Cuts whose snapshots this instance holds open", null),
+    SNAPSHOT_READS(
+            "concordat.snapshot.reads",
+            "Consistent reads that began in this service, by outcome: success, unavailable or failed",
+            null) {
+        @Override
+        public Meter.Type getType() {
+            return Meter.Type.COUNTER;
+        }
+
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "outcome"};
+        }
+    },
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
             "Committed transactions whose method returned before this participant had confirmed the commit",

@@ -69,7 +69,7 @@ public sealed interface RequestResult {
      * @param retryAfter zero if the node requested none
      */
     static RequestResult of(int status, String type, String body, String sender, Duration retryAfter) {
-        if (status < 300) {
+        if (status < 300 || ProblemType.slugOf(type).equals("cut-unavailable")) {
             return new Responded(status, body);
         }
         String description = sender + " returned " + status;

@@ -2,16 +2,19 @@ package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.CallRejectedException;
+import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.context.request.async.WebAsyncUtils;
 import org.springframework.web.filter.OncePerRequestFilter;
@@ -68,12 +71,25 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         }
     }
 
+    /** Returns null if the request belongs to a snapshot that another instance holds. */
+    private @Nullable IncomingCall openReadOnly(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        IncomingCall call = calls.openReadOnly(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
+        Optional<SnapshotHeader> snapshot = call.scope().snapshot();
+        Optional<HolderLocator.Holder> holder = snapshot.flatMap(calls::findSnapshotHolder);
+        if (holder.isEmpty()) {
+            return call;
+        }
+        forwarder.forwardOrReject(request, response, snapshot.orElseThrow(), holder.get());
+        return null;
+    }
+
     /** Returns null if the request was forwarded or rejected. */
     private @Nullable IncomingCall open(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String value = request.getHeader(TransactionHeader.NAME);
         try {
             if (value == null) {
-                return calls.openReadOnly(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
+                return openReadOnly(request, response);
             }
             TransactionHeader header = IncomingCalls.parse(value);
             return forwarder.forwardOrReject(request, response, header) ? null : calls.open(header);

@@ -3,7 +3,10 @@ package dev.concordat.participant.internal.web;
 import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -83,32 +86,60 @@ final class RequestForwarder {
         }
         URI base = holder.get().base();
         if (header.passedOnBy() != null) {
-            refuse(response, holder.get(), "instance " + header.passedOnBy() + " has already forwarded this call");
+            refuse(
+                    request,
+                    response,
+                    holder.get(),
+                    "instance " + header.passedOnBy() + " has already forwarded this call");
         } else if (base == null) {
-            refuse(response, holder.get(), "no coordinator returned its URL");
+            refuse(request, response, holder.get(), "no coordinator returned its URL");
         } else if ("websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
-            refuse(response, holder.get(), "a WebSocket cannot be forwarded");
+            refuse(request, response, holder.get(), "a WebSocket cannot be forwarded");
         } else {
-            forward(request, response, header, holder.get(), base);
+            Context context = new Context(
+                    TransactionHeader.NAME,
+                    header.passedOn(instance, header.timeLeft()).format(),
+                    header.timeLeft());
+            forward(request, response, context, holder.get(), base);
         }
         return true;
     }
 
+    /** Forwards a call of a consistent read to the instance that holds its snapshot, or rejects it. */
+    void forwardOrReject(
+            HttpServletRequest request, HttpServletResponse response, SnapshotHeader snapshot, Holder holder)
+            throws IOException {
+        URI base = holder.base();
+        if (base == null) {
+            refuse(request, response, holder, "no coordinator returned its URL");
+        } else {
+            forward(
+                    request,
+                    response,
+                    new Context(ReadOnlyHeader.NAME, snapshot.asForwarded().format(), snapshot.timeLeft()),
+                    holder,
+                    base);
+        }
+    }
+
+    /** The header that carries the transaction or snapshot in the forwarded request. */
+    private record Context(String name, String value, Duration timeLeft) {}
+
     private void forward(
-            HttpServletRequest request, HttpServletResponse response, TransactionHeader header, Holder holder, URI base)
+            HttpServletRequest request, HttpServletResponse response, Context header, Holder holder, URI base)
             throws IOException {
         HttpRequest outgoing;
         try {
             outgoing = buildRequest(request, header, base);
         } catch (IllegalArgumentException e) {
-            refuse(response, holder, "this request cannot be forwarded: " + e.getMessage());
+            refuse(request, response, holder, "this request cannot be forwarded: " + e.getMessage());
             return;
         }
         HttpResponse<InputStream> holderResponse;
         try {
             holderResponse = client.get().send(outgoing, BodyHandlers.ofInputStream());
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            refuse(response, holder, "it cannot be reached at " + base + " from instance " + instance);
+            refuse(request, response, holder, "it cannot be reached at " + base + " from instance " + instance);
             return;
         } catch (IOException e) {
             LOG.warn(
@@ -143,8 +174,7 @@ final class RequestForwarder {
         }
     }
 
-    private HttpRequest buildRequest(HttpServletRequest request, TransactionHeader header, URI base)
-            throws IOException {
+    private HttpRequest buildRequest(HttpServletRequest request, Context header, URI base) throws IOException {
         String query = request.getQueryString();
         String path = request.getRequestURI().substring(request.getContextPath().length());
         HttpRequest.Builder builder = HttpRequest.newBuilder(
@@ -156,10 +186,7 @@ final class RequestForwarder {
                 Collections.list(request.getHeaders(name)).forEach(value -> builder.header(name, value));
             }
         }
-        return builder.header(
-                        TransactionHeader.NAME,
-                        header.passedOn(instance, header.timeLeft()).format())
-                .build();
+        return builder.setHeader(header.name(), header.value()).build();
     }
 
     private static BodyPublisher body(HttpServletRequest request) throws IOException {
@@ -188,7 +215,14 @@ final class RequestForwarder {
         return !EXCLUDED_HEADERS.contains(name) && !name.startsWith(":");
     }
 
-    private static void refuse(HttpServletResponse response, Holder holder, String reason) throws IOException {
+    private static void refuse(HttpServletRequest request, HttpServletResponse response, Holder holder, String reason)
+            throws IOException {
+        if (request.getHeader(TransactionHeader.NAME) == null && request.getHeader(ReadOnlyHeader.NAME) != null) {
+            String cause = "instance " + holder.instance() + " holds the snapshot, and " + reason;
+            response.setHeader(AbortHeader.NAME, new AbortHeader(AbortHeader.SNAPSHOT_UNAVAILABLE, cause).format());
+            Problems.send(response, Problem.notInSnapshot(cause));
+            return;
+        }
         response.setHeader(BranchesHeader.NAME, "");
         Problems.send(
                 response,

@@ -2,6 +2,7 @@ package dev.concordat.test.internal.coordinator;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The faults that a test has scripted. Thread-safe. */
@@ -18,6 +19,7 @@ public final class Faults {
     }
 
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger snapshotFailures = new AtomicInteger();
     private volatile boolean duplicating;
     private boolean holding;
 
@@ -29,6 +31,15 @@ public final class Faults {
     @Nullable
     Commit nextCommit() {
         return commits.poll();
+    }
+
+    /** Makes one more request for a cut fail. */
+    public void failNextSnapshot() {
+        snapshotFailures.incrementAndGet();
+    }
+
+    boolean takeSnapshotFailure() {
+        return snapshotFailures.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
     }
 
     /** Sends every commit and abort order twice. */
@@ -60,6 +71,7 @@ public final class Faults {
     /** Removes all faults. */
     public void reset() {
         commits.clear();
+        snapshotFailures.set(0);
         duplicating = false;
         holdPhaseTwo(false);
     }

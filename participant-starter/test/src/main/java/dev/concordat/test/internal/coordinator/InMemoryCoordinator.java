@@ -35,6 +35,7 @@ public final class InMemoryCoordinator implements AutoCloseable {
         new TransactionRoutes(transactions, faults).addTo(router);
         new ParticipantRoutes(leases, orders, transactions).addTo(router);
         new Locks(transactions).addTo(router);
+        new Cuts(leases, orders, transactions, faults).addTo(router);
         server = serve(router, threads);
     }
 

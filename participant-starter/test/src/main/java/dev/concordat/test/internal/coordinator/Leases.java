@@ -21,6 +21,7 @@ final class Leases {
 
     private final String cluster;
     private final Map<String, Map<String, LeaseView>> participants = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> consentByChannel = new ConcurrentHashMap<>();
 
     Leases(String cluster) {
         this.cluster = cluster;
@@ -71,5 +72,18 @@ final class Leases {
 
     boolean hasChannel(String participant, String channel) {
         return live(participant).stream().anyMatch(lease -> channel.equals(lease.channel()));
+    }
+
+    void recordPoll(String channel, boolean consents) {
+        consentByChannel.put(channel, consents);
+    }
+
+    boolean hasPolled(String channel) {
+        return consentByChannel.containsKey(channel);
+    }
+
+    /** Whether the instance consents to snapshots. */
+    boolean consents(String channel) {
+        return consentByChannel.getOrDefault(channel, false);
     }
 }

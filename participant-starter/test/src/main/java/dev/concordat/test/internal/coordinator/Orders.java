@@ -2,6 +2,8 @@ package dev.concordat.test.internal.coordinator;
 
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CutOrder;
+import dev.concordat.protocol.CutRequest;
 import dev.concordat.protocol.PollOrder;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.PollResponse;
@@ -53,7 +55,18 @@ final class Orders {
                 cluster,
                 List.of(new BranchCall(transaction.value(), branch.id())),
                 action.equals("prepare") ? branch.instance() : null);
-        Pending sent = new Pending(order, branch.participant(), channel);
+        return send(new Pending(order, branch.participant(), channel), timeout);
+    }
+
+    /** Sends the order of a cut, and waits until the instance has executed it. */
+    synchronized void send(String action, CutOrder cut, String participant, @Nullable String channel)
+            throws InterruptedException {
+        PollOrder order = new PollOrder(Long.toString(++sequence), action, cluster, List.of(), null, cut);
+        send(new Pending(order, participant, channel), CutRequest.MAX_WAIT);
+    }
+
+    private synchronized Optional<BranchResult> send(Pending sent, Duration timeout) throws InterruptedException {
+        PollOrder order = sent.order;
         pending.put(order.id(), sent);
         notifyAll();
         try {

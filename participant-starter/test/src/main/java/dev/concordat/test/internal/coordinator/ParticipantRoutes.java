@@ -1,5 +1,6 @@
 package dev.concordat.test.internal.coordinator;
 
+import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollRequest;
@@ -51,7 +52,11 @@ final class ParticipantRoutes {
                 request -> Response.ok(Map.of(
                         "participants",
                         leases.participants().stream().map(this::participant).toList())));
-        router.add("POST", PollRequest.PATH, request -> Response.ok(orders.poll(request.body(PollRequest.class))));
+        router.add("POST", PollRequest.PATH, request -> {
+            PollRequest poll = request.body(PollRequest.class);
+            leases.recordPoll(poll.channel(), request.headers().containsKey(CutOrder.CONSENT_HEADER));
+            return Response.ok(orders.poll(poll));
+        });
     }
 
     private Participant participant(String name) {

@@ -9,6 +9,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,8 +32,8 @@ final class Router implements HttpHandler {
 
     private record Route(String method, Pattern path, Handler handler) {}
 
-    /** The path variables, the query and the body of a request. */
-    record Request(MatchResult path, @Nullable String query, String json) {
+    /** The path variables, the query, the headers and the body of a request. */
+    record Request(MatchResult path, @Nullable String query, Map<String, List<String>> headers, String json) {
 
         @Nullable
         String parameter(String name) {
@@ -78,6 +79,7 @@ final class Router implements HttpHandler {
                             .handle(new Request(
                                     matcher.toMatchResult(),
                                     exchange.getRequestURI().getQuery(),
+                                    exchange.getRequestHeaders(),
                                     body));
                 }
             }

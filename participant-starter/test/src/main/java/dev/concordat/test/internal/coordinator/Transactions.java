@@ -1,7 +1,9 @@
 package dev.concordat.test.internal.coordinator;
 
+import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.Decision;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Decides transactions. Unlike a real coordinator it forgets none, and responds only after trying phase two. Thread-safe. */
@@ -32,6 +35,7 @@ public final class Transactions {
     private final Map<TransactionId, Transaction> all = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Dispatcher dispatcher;
     private final Faults faults;
+    private final ReentrantLock gate = new ReentrantLock(true);
 
     Transactions(Dispatcher dispatcher, Faults faults) {
         this.dispatcher = dispatcher;
@@ -125,9 +129,29 @@ public final class Transactions {
     }
 
     private void decide(Transaction transaction, @Nullable AbortReason abort) {
-        if (transaction.decide(abort)) {
-            dispatcher.deliver(transaction, abort == null ? Decision.COMMIT : Decision.ABORT);
+        gate.lock();
+        try {
+            if (transaction.decide(abort)) {
+                dispatcher.deliver(transaction, abort == null ? Decision.COMMIT : Decision.ABORT);
+            }
+        } finally {
+            gate.unlock();
         }
+    }
+
+    /** Returns the lock that holds back decisions. */
+    ReentrantLock gate() {
+        return gate;
+    }
+
+    /** Whether a database of the participant does not show a decided commit yet. */
+    boolean isCommitting(String participant) {
+        return snapshot().stream()
+                .filter(transaction -> transaction.decision() == Decision.COMMIT)
+                .flatMap(transaction -> transaction.branches().stream())
+                .anyMatch(branch -> branch.participant().equals(participant)
+                        && branch.isOpen()
+                        && ResourceTag.nameIn(new BranchId(branch.id())).isEmpty());
     }
 
     /** Waits for one attempt per branch, so that a test sees the outcome in its databases as soon as the call returns. */

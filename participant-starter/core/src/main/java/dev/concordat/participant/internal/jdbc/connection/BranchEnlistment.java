@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -79,6 +80,14 @@ public final class BranchEnlistment {
         return databases.get().all().stream()
                 .map(database -> database.resource().branches().store())
                 .toList();
+    }
+
+    SnapshotSql snapshotSql(Connection connection) throws SQLException {
+        return dialects.of(connection).snapshots();
+    }
+
+    SnapshotLookup snapshotLookup() {
+        return new SnapshotLookup(settings.get().owner().participant(), databases.get());
     }
 
     OutsideWrites outsideWrites() {

@@ -27,6 +27,7 @@ final class ConnectionTransaction {
     private final TargetConnection target;
     private final UnenlistedWork unenlisted;
     private final IndependentTransactionDetector detector;
+    private final SnapshotTransaction snapshot;
     private @Nullable LocalBranch branch;
     private boolean independent;
     private boolean commitFailed;
@@ -41,7 +42,12 @@ final class ConnectionTransaction {
         this.guard = guard;
         this.target = target;
         this.unenlisted = unenlisted;
+        this.snapshot = new SnapshotTransaction(enlistment, guard, detector);
         this.detector = detector;
+    }
+
+    SnapshotTransaction snapshot() {
+        return snapshot;
     }
 
     /** Returns the open branch, or null if the local transaction is not enlisted. */
@@ -60,6 +66,9 @@ final class ConnectionTransaction {
 
     /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
     void beforeOperation(@Nullable String sql) throws SQLException {
+        if (branch == null && snapshot.beforeOperation(sql)) {
+            return;
+        }
         Optional<BranchScope> scope = BranchScope.current();
         if (branch == null
                 && sql != null
@@ -102,6 +111,7 @@ final class ConnectionTransaction {
 
     void beforeImplicitBegin() throws SQLException {
         if (branch == null
+                && !snapshot.beforeImplicitBegin()
                 && BranchScope.current().isPresent()
                 && !connection().getAutoCommit()
                 && guard.driver().beginsExplicitly()) {
@@ -112,6 +122,7 @@ final class ConnectionTransaction {
     /** Sets up the branch or the read-only guard now, because further work may bypass this wrapper. */
     void onUnwrap() throws SQLException {
         target.markUnwrapped();
+        snapshot.markUnwrapped();
         beforeOperation(null);
         if (branch instanceof HeldWork) {
             throw Refusals.unwrapInConversation(branch.key().transaction());
@@ -171,6 +182,7 @@ final class ConnectionTransaction {
         if (!on) {
             unenlisted.applyWritePolicy();
         }
+        snapshot.beforeSetAutoCommit(on);
         connection().setAutoCommit(on);
         independent = false;
     }
@@ -179,7 +191,8 @@ final class ConnectionTransaction {
         if (branch == null
                 && guard.cachedDriver() != null
                 && !connection().getAutoCommit()
-                && guard.driver().state() != DriverView.State.IDLE) {
+                && guard.driver().state() != DriverView.State.IDLE
+                && !snapshot.beforeImplicitBegin()) {
             // Work on the unwrapped driver connection has bypassed this wrapper.
             beforeOperation(null);
         }
@@ -187,6 +200,7 @@ final class ConnectionTransaction {
         branch = null;
         if (ending == null) {
             independent = false;
+            snapshot.beforeTransactionEnd();
             unenlisted.beforeCommit();
             connection().commit();
             return;
@@ -214,6 +228,7 @@ final class ConnectionTransaction {
         branch = null;
         if (ended == null) {
             independent = false;
+            snapshot.beforeTransactionEnd();
             if (!isClosedByFailedCommit()) {
                 connection().rollback();
             }
@@ -237,6 +252,7 @@ final class ConnectionTransaction {
                     afterBranch(open);
                 }
             }
+            snapshot.endImplicit();
             guard.resetBeforeClose();
         } finally {
             onConnectionLost();

@@ -24,6 +24,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
     private final IndependentTransactionDetector detector;
     private final ConnectionTransaction transaction;
     private final StatementInterceptor interceptor;
+    /** Set if the statement that is being created belongs to the session of a snapshot. */
+    private @Nullable SnapshotStatements snapshotStatements;
 
     /** {@code replacements} is used after the connection has been transferred to a held transaction. */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
@@ -80,7 +82,14 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     public void setReadOnly(boolean enabled) throws SQLException {
+        transaction.snapshot().endImplicit();
         target.setReadOnly(enabled);
+    }
+
+    @Override
+    public void setTransactionIsolation(int level) throws SQLException {
+        transaction.snapshot().endImplicit();
+        super.setTransactionIsolation(level);
     }
 
     @Override
@@ -176,6 +185,9 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     <S extends Statement> S intercept(Class<S> type, S statement, @Nullable String sql) {
+        if (snapshotStatements != null) {
+            return snapshotStatements.wrap(type, this, statement, sql);
+        }
         if (transaction.branch() instanceof HeldWork work) {
             work.trackStatement(statement);
         }
@@ -184,6 +196,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     Connection statementConnection() throws SQLException {
+        snapshotStatements = transaction.snapshot().sessionStatements();
+        if (snapshotStatements != null) {
+            return snapshotStatements.session().connection();
+        }
         transaction.beforeCreateStatement();
         return delegate();
     }

@@ -3,8 +3,10 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -30,13 +32,15 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
         // global transaction.
         ContextSnapshot.markCurrentTaskParticipating();
-        return wrap(super.getConnection(), lazyDataSource::getConnection);
+        return wrap(acquire(super::getConnection), lazyDataSource::getConnection);
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
         ContextSnapshot.markCurrentTaskParticipating();
-        return wrap(super.getConnection(username, password), () -> lazyDataSource.getConnection(username, password));
+        return wrap(
+                acquire(() -> super.getConnection(username, password)),
+                () -> lazyDataSource.getConnection(username, password));
     }
 
     /**
@@ -74,5 +78,17 @@ public final class EnlistingDataSource extends DelegatingDataSource {
             enlisting.markAcquiredByIndependentCode();
         }
         return enlisting;
+    }
+
+    private Connection acquire(ConnectionSupplier pool) throws SQLException {
+        try {
+            return pool.get();
+        } catch (SQLException e) {
+            Optional<BranchScope> read = SnapshotGuard.currentRead();
+            if (read.isPresent()) {
+                throw enlistment.snapshotLookup().lost(read.get(), e);
+            }
+            throw e;
+        }
     }
 }

@@ -71,7 +71,7 @@ final class InterceptingStatement implements InvocationHandler {
         return arguments != null && arguments[0] instanceof Class<?> type && type.isInstance(proxy);
     }
 
-    private static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
+    static @Nullable Object firstArgument(@Nullable Object @Nullable [] arguments) {
         return arguments == null || arguments.length == 0 ? null : arguments[0];
     }
 
@@ -148,7 +148,7 @@ final class InterceptingStatement implements InvocationHandler {
         return call(delegate, method, arguments);
     }
 
-    private static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
+    static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         try {
             return method.invoke(target, arguments);

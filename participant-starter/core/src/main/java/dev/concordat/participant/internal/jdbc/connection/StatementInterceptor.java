@@ -66,6 +66,7 @@ final class StatementInterceptor {
     void onSuccess(DriverView.State before, boolean written) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
+            transaction.snapshot().onStatementSuccess();
             unenlisted.onStatementSuccess(written);
             return;
         }
@@ -81,6 +82,7 @@ final class StatementInterceptor {
     Exception onFailure(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = transaction.branch();
         if (current == null) {
+            transaction.snapshot().onStatementFailure(e);
             return unenlisted.onStatementFailure(e);
         }
         Exception translated = current.translateFailure(e);

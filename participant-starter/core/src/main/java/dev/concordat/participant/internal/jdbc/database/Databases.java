@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,7 @@ public final class Databases {
     private final DatabaseTopology topology = new DatabaseTopology(all);
     private final Set<String> pendingSources = ConcurrentHashMap.newKeySet();
     private final DefaultResource resource = new DatabaseRouter(all, topology, () -> !pendingSources.isEmpty());
+    private final Map<String, SnapshotSession> snapshots = new ConcurrentHashMap<>();
     private volatile Runnable loginRefresher = () -> {};
 
     /** The database in which phase two finishes a connection's local transaction, or the reason why there is none. */
@@ -225,5 +227,10 @@ public final class Databases {
     /** Returns the databases as one resource. It is not a bean, so that applications inject only their own resources. */
     public DefaultResource resource() {
         return resource;
+    }
+
+    /** Returns the live map of the snapshots that this instance holds open, by handle. */
+    public Map<String, SnapshotSession> snapshots() {
+        return snapshots;
     }
 }

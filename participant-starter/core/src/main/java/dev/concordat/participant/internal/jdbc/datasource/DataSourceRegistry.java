@@ -220,6 +220,10 @@ public final class DataSourceRegistry implements DisposableBean {
                 .toList();
     }
 
+    Databases databases() {
+        return databases;
+    }
+
     /** Returns the admission check for new branches in these databases. */
     public BranchAdmission admission() {
         return admission;

@@ -103,4 +103,9 @@ public final class JdbcHolderLocator implements HolderLocator {
             return null;
         }
     }
+
+    @Override
+    public Holder findInstance(String instance) {
+        return holder(HeldTransactions.sessionMark(instance));
+    }
 }

@@ -79,6 +79,16 @@ public final class PhaseTwoPool implements AutoCloseable {
         config.setInitializationFailTimeout(-1);
     }
 
+    /** Creates a separate pool for snapshots, so that long reads cannot take the connections of phase two. */
+    PhaseTwoPool forSnapshots(String source, int size, int idle, Duration timeout) throws SQLException {
+        PhaseTwoPool copy = new PhaseTwoPool(source, applicationDataSource, size, timeout);
+        if (copy.dedicatedPool != null) {
+            copy.dedicatedPool.setPoolName(copy.dedicatedPool.getPoolName().replace(NAME, "concordat-snapshots"));
+            copy.dedicatedPool.setMinimumIdle(idle);
+        }
+        return copy;
+    }
+
     private @Nullable Credentials applicationCredentials() {
         return applicationPool == null ? null : HikariCredentials.of(applicationPool);
     }

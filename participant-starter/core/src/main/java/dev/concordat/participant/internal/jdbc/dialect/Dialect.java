@@ -46,4 +46,7 @@ public interface Dialect {
 
     /** Returns the checks of one database, on the same kind of connections. */
     DatabaseChecks checks(DataSource phaseTwo);
+
+    /** Returns the statements of consistent reads. */
+    SnapshotSql snapshots();
 }

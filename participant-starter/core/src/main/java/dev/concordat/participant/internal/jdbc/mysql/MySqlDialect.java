@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -75,5 +76,10 @@ public final class MySqlDialect implements Dialect {
     @Override
     public DatabaseChecks checks(DataSource phaseTwo) {
         return new MySqlChecks(new MySqlDatabase(phaseTwo));
+    }
+
+    @Override
+    public SnapshotSql snapshots() {
+        return new MySqlSnapshots();
     }
 }

@@ -1,0 +1,28 @@
+package dev.concordat.participant;
+
+import dev.concordat.protocol.TransactionId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when a consistent read cannot take its snapshot or loses it, for example during a failover or after a database
+ * restart. The read wrote nothing, so it is always safe to call the method again.
+ *
+ * @see GlobalTransactional#snapshot()
+ */
+public class SnapshotUnavailableException extends BranchRefusedException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final String detail;
+
+    /** Creates an exception whose message states the cause. A read has no transaction id, so the id consists of zeros. */
+    public SnapshotUnavailableException(String detail, @Nullable Throwable cause) {
+        super(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), detail, cause);
+        this.detail = detail;
+    }
+
+    @Override
+    public String getMessage() {
+        return "The snapshot is unavailable: " + detail;
+    }
+}

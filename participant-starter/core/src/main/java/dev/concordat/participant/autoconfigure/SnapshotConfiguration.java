@@ -1,0 +1,58 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.initiator.SnapshotReader;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.JdbcSnapshotSource;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.properties.SnapshotProperties;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
+import dev.concordat.protocol.CutRequest;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Configures consistent reads. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(SnapshotProperties.class)
+class SnapshotConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    SnapshotReader concordatSnapshotReader(
+            Clusters clusters, ConcordatProperties properties, ObjectProvider<SnapshotOrders> orders) {
+        return new SnapshotReader(clusters, properties.timeout(), orders::getIfAvailable);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @Conditional(OnConsent.class)
+    SnapshotOrders concordatSnapshotOrders(
+            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources) {
+        CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
+        DataSourceRegistry registry = dataSources.getIfAvailable();
+        return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));
+    }
+
+    /** Binds the property, because {@code @ConditionalOnProperty} does not take {@code on} or {@code yes} for true. */
+    static final class OnConsent extends SpringBootCondition {
+
+        private static final String PROPERTY = "concordat.participant.snapshots";
+
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            boolean consents = Boolean.TRUE.equals(Binder.get(context.getEnvironment())
+                    .bind(PROPERTY, Boolean.class)
+                    .orElse(false));
+            return new ConditionOutcome(consents, PROPERTY + " is " + consents);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.concordat.participant.internal.guard;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.SnapshotUnavailableException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.AbortHeader;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Fails consistent reads. A failure is recorded in the scope, so it reaches the initiator even if the application catches it. */
+public final class SnapshotGuard {
+
+    private SnapshotGuard() {}
+
+    /** Returns the scope of this thread's consistent read, if any. Rejects a thread that was started in one without its context. */
+    public static Optional<BranchScope> currentRead() {
+        BranchScope.strayThreadOrigin().ifPresent(SnapshotGuard::rejectStrayThread);
+        return BranchScope.current().filter(scope -> scope.snapshot().isPresent());
+    }
+
+    /** Rejects the work of this thread if {@code origin}, the scope in which it was started, is a consistent read. */
+    public static void rejectStrayThread(BranchScope origin) {
+        if (origin.snapshot().isPresent()) {
+            throw reject(
+                    origin,
+                    "thread '" + Thread.currentThread().getName() + "' has no transaction context, so it would read"
+                            + " outside the snapshot. Use GlobalTransactionContext.wrap(...) or an executor bean");
+        }
+    }
+
+    /** Rejects a statement or call that comes after the end of the read or its timeout. */
+    public static void requireOpen(BranchScope scope) {
+        if (scope.timeLeft().isZero()) {
+            throw unavailable(scope, "the read has timed out. Raise the timeout of its method", null);
+        }
+        if (scope.branches().isSealed()) {
+            throw reject(scope, "the snapshot is released. Wait for work on other threads before the method returns");
+        }
+    }
+
+    /** Records a failure that a retry would repeat, and returns the exception to throw. */
+    public static BranchRefusedException reject(BranchScope scope, String detail) {
+        return fail(scope, new AbortCause(AbortHeader.NOT_IN_SNAPSHOT, detail), null);
+    }
+
+    /** Records a failure after which a new read may succeed, and returns the exception to throw. */
+    public static BranchRefusedException unavailable(BranchScope scope, String detail, @Nullable Throwable cause) {
+        return fail(scope, new AbortCause(AbortHeader.SNAPSHOT_UNAVAILABLE, detail), cause);
+    }
+
+    /** Records a failure of either kind, and returns the exception to throw. */
+    public static BranchRefusedException fail(BranchScope scope, AbortCause failure, @Nullable Throwable cause) {
+        scope.branches().setGlobalRollbackOnly(failure);
+        return failure.reason().equals(AbortHeader.SNAPSHOT_UNAVAILABLE)
+                ? new SnapshotUnavailableException(failure.detail(), cause)
+                : new BranchRefusedException(scope.transaction(), failure.detail(), cause);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.concordat.participant.internal.hibernate;
+
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import org.hibernate.cache.internal.EnabledCaching;
+import org.hibernate.cache.spi.QueryResultsCache;
+import org.hibernate.cache.spi.access.CollectionDataAccess;
+import org.hibernate.cache.spi.access.EntityDataAccess;
+import org.hibernate.cache.spi.access.NaturalIdDataAccess;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.metamodel.model.domain.NavigableRole;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Hibernate's second-level and query caches, which neither serve nor store during a consistent read. A session's cache
+ * mode would not do, because a query hint overrides it.
+ */
+@SuppressWarnings({"deprecation", "removal"}) // Hibernate's persisters get their caches through these methods.
+final class SnapshotAwareCache extends EnabledCaching {
+
+    private static final long serialVersionUID = 1L;
+    private static final Set<String> BYPASSED = Set.of("get", "put", "putFromLoad");
+
+    SnapshotAwareCache(SessionFactoryImplementor factory) {
+        super(factory);
+    }
+
+    @Override
+    public @Nullable EntityDataAccess getEntityRegionAccess(NavigableRole role) {
+        return bypassing(EntityDataAccess.class, super.getEntityRegionAccess(role));
+    }
+
+    @Override
+    public @Nullable NaturalIdDataAccess getNaturalIdCacheRegionAccessStrategy(NavigableRole role) {
+        return bypassing(NaturalIdDataAccess.class, super.getNaturalIdCacheRegionAccessStrategy(role));
+    }
+
+    @Override
+    public @Nullable CollectionDataAccess getCollectionRegionAccess(NavigableRole role) {
+        return bypassing(CollectionDataAccess.class, super.getCollectionRegionAccess(role));
+    }
+
+    @Override
+    public @Nullable QueryResultsCache getQueryResultsCache(String region) {
+        return bypassing(QueryResultsCache.class, super.getQueryResultsCache(region));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
+    private static <T> @Nullable T bypassing(Class<T> type, @Nullable T cache) {
+        if (cache == null) {
+            return null;
+        }
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return proxy == arguments[0];
+                    }
+                    if (BYPASSED.contains(method.getName())
+                            && SnapshotGuard.currentRead().isPresent()) {
+                        return method.getReturnType() == boolean.class ? false : null;
+                    }
+                    return ReflectionUtils.invokeMethod(method, cache, arguments);
+                }));
+    }
+}

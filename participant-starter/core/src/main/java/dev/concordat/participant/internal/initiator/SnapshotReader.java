@@ -1,0 +1,158 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.SnapshotUnavailableException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.snapshot.Cuts;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
+import dev.concordat.protocol.CutRequest;
+import dev.concordat.protocol.CutView;
+import dev.concordat.protocol.SnapshotHeader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Runs the methods that begin a consistent read. Thread-safe. */
+public final class SnapshotReader {
+
+    private final Cuts cuts;
+    private final Duration defaultTimeout;
+    private final Supplier<@Nullable SnapshotOrders> ownDatabases;
+    private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+
+    /** {@code ownDatabases} returns null if this service has not consented to snapshots. */
+    public SnapshotReader(Clusters clusters, Duration defaultTimeout, Supplier<@Nullable SnapshotOrders> ownDatabases) {
+        this.cuts = new Cuts(clusters);
+        this.defaultTimeout = defaultTimeout;
+        this.ownDatabases = ownDatabases;
+    }
+
+    /** Adds a listener for the outcome of each read: {@code success}, {@code unavailable} or {@code failed}. */
+    public void addListener(Consumer<String> listener) {
+        listeners.add(listener);
+    }
+
+    /** Rejects options that name a snapshot if the work would run without one. */
+    static void validate(GlobalTransactionOptions options) {
+        if (options.snapshot().isEmpty()) {
+            return;
+        }
+        if (!options.locks().isEmpty() || options.idempotencyKey() != null) {
+            throw new IllegalTransactionStateException(
+                    "A snapshot is read-only, so it takes no locks and no idempotency key. Remove them");
+        }
+        Optional<BranchScope> current = BranchScope.current();
+        boolean inSnapshot = current.flatMap(BranchScope::snapshot).isPresent();
+        boolean readsSnapshot =
+                switch (options.propagation()) {
+                    case REQUIRES_NEW -> true;
+                    case REQUIRED -> current.isEmpty() || inSnapshot;
+                    case SUPPORTS, MANDATORY -> inSnapshot;
+                    case NOT_SUPPORTED, NEVER -> false;
+                };
+        if (!readsSnapshot) {
+            throw new IllegalTransactionStateException(
+                    current.isPresent() && !inSnapshot
+                            ? "A method that reads a snapshot cannot join a global transaction that writes. Call it"
+                                    + " outside, or use REQUIRES_NEW, which does not see that transaction's writes"
+                            : "The propagation " + options.propagation()
+                                    + " would run this method without its snapshot. Use REQUIRED or REQUIRES_NEW");
+        }
+    }
+
+    <T extends @Nullable Object, E extends Throwable> T read(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        String outcome = "failed";
+        try {
+            CutView cut = cuts.take(request(options));
+            try {
+                T result = run(BranchScope.ofSnapshot(SnapshotHeader.of(cut), System::nanoTime), callback);
+                outcome = "success";
+                return result;
+            } finally {
+                cuts.release(cut);
+            }
+        } catch (SnapshotUnavailableException e) {
+            outcome = "unavailable";
+            throw e;
+        } finally {
+            for (Consumer<String> listener : listeners) {
+                listener.accept(outcome);
+            }
+        }
+    }
+
+    private CutRequest request(GlobalTransactionOptions options) {
+        CutRequest request =
+                new CutRequest(options.snapshot(), Objects.requireNonNullElse(options.timeout(), defaultTimeout));
+        SnapshotOrders own = ownDatabases.get();
+        return own == null ? request : own.withOwnDatabases(request);
+    }
+
+    private static <T extends @Nullable Object, E extends Throwable> T run(
+            BranchScope scope, GlobalTransactionCallback<T, E> callback) throws E {
+        T result;
+        try {
+            result = runIsolated(scope, callback);
+        } catch (Throwable thrown) {
+            finish(scope, thrown);
+            throw thrown;
+        }
+        scope.awaitTasks();
+        finish(scope, null);
+        return result;
+    }
+
+    /** Suspends the caller's local transactions and persistence contexts, which hold data from outside the snapshot. */
+    private static <T extends @Nullable Object, E extends Throwable> T runIsolated(
+            BranchScope scope, GlobalTransactionCallback<T, E> callback) throws E {
+        PlatformTransactionManager suspender = new ThreadStateSuspender();
+        TransactionStatus suspended = TransactionSynchronizationManager.isSynchronizationActive()
+                ? suspender.getTransaction(
+                        new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED))
+                : null;
+        BranchScope.Binding binding = scope.bind();
+        try {
+            PersistenceContexts contexts = PersistenceContexts.suspend();
+            try {
+                return callback.execute(GlobalTransactionContext.current().orElse(null));
+            } finally {
+                contexts.resume();
+            }
+        } finally {
+            binding.close();
+            if (suspended != null) {
+                suspender.commit(suspended);
+            }
+        }
+    }
+
+    /** Throws the first failure of the read, however the application has handled or wrapped it. */
+    private static void finish(BranchScope scope, @Nullable Throwable thrown) {
+        scope.branches().seal();
+        Optional<AbortCause> failure = scope.branches().globalAbortCause();
+        if (failure.isPresent() && !(thrown instanceof Error)) {
+            throw SnapshotGuard.fail(scope, failure.get(), thrown);
+        }
+        if (thrown == null && scope.timeLeft().isZero()) {
+            throw new SnapshotUnavailableException("the read has timed out. Raise the timeout of its method", null);
+        }
+    }
+}

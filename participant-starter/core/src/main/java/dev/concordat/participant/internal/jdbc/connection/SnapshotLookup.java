@@ -1,0 +1,80 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.SnapshotHeader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+
+/** Finds the snapshot of the database that a connection has reached, or fails the read with the reason why it has none. */
+record SnapshotLookup(ParticipantName participant, Databases databases) {
+
+    /** Returns the dialect's handle of the snapshot. */
+    String handle(BranchScope scope, Connection connection) throws SQLException {
+        List<SnapshotHeader.Handle> own = scope.snapshot().orElseThrow().handlesOf(participant);
+        if (own.isEmpty()) {
+            throw SnapshotGuard.reject(
+                    scope,
+                    "participant '" + participant + "' is not in the snapshot. It must be named in the"
+                            + " method's snapshot attribute, and consent with concordat.participant.snapshots=true");
+        }
+        ConnectionMetadata metadata = databases.metadataCache().of(connection);
+        String prefix = SnapshotSession.handlePrefix(metadata);
+        for (SnapshotHeader.Handle handle : own) {
+            if (handle.value().startsWith(prefix)) {
+                return handle.value().substring(prefix.length());
+            }
+        }
+        if (metadata.standby()) {
+            throw SnapshotGuard.reject(
+                    scope, describe(metadata) + " is a replica, which cannot serve a snapshot. Read from the primary");
+        }
+        throw SnapshotGuard.unavailable(
+                scope,
+                describe(metadata) + " has restarted, failed over or been added since the snapshot was taken",
+                null);
+    }
+
+    /** Returns the session that executes statements in place of the connection. */
+    SnapshotSession session(BranchScope scope, Connection connection) throws SQLException {
+        ConnectionMetadata metadata = databases.metadataCache().of(connection);
+        SnapshotSession session =
+                databases.snapshots().get(SnapshotSession.handlePrefix(metadata) + handle(scope, connection));
+        if (session == null) {
+            throw SnapshotGuard.unavailable(
+                    scope,
+                    "the snapshot of " + describe(metadata)
+                            + " is released, or held by another instance that this call could not reach",
+                    null);
+        }
+        if (!session.metadata().sessionUser().equals(metadata.sessionUser())
+                || !Objects.equals(session.connection().getCatalog(), connection.getCatalog())
+                || !Objects.equals(session.connection().getSchema(), connection.getSchema())) {
+            throw SnapshotGuard.reject(
+                    scope,
+                    "the snapshot of " + describe(metadata)
+                            + " has another user or schema than this connection. Use one DataSource per schema");
+        }
+        return session;
+    }
+
+    private String describe(ConnectionMetadata metadata) {
+        return "database '" + metadata.name() + "' of " + participant;
+    }
+
+    /** Fails the read because its snapshot cannot be used, and returns the exception to throw. */
+    BranchRefusedException lost(BranchScope scope, SQLException cause) {
+        return SnapshotGuard.unavailable(
+                scope,
+                participant + " cannot read its snapshot. Its database or the instance that took the"
+                        + " snapshot may have restarted or failed over: " + cause.getMessage(),
+                cause);
+    }
+}

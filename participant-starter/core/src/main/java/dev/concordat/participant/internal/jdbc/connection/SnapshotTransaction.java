@@ -1,0 +1,189 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one connection read the snapshot during a consistent read. Each local transaction imports it, and an auto-commit
+ * statement gets a transaction of its own.
+ */
+final class SnapshotTransaction {
+
+    private final BranchEnlistment enlistment;
+    private final SessionGuard guard;
+    private final IndependentTransactionDetector detector;
+    /** The read whose snapshot the open transaction has imported. */
+    private @Nullable BranchScope importedFor;
+    /** Whether this class began the open transaction, on a connection in auto-commit mode. */
+    private boolean implicit;
+
+    private boolean unwrapped;
+
+    SnapshotTransaction(BranchEnlistment enlistment, SessionGuard guard, IndependentTransactionDetector detector) {
+        this.enlistment = enlistment;
+        this.guard = guard;
+        this.detector = detector;
+    }
+
+    /** Libraries such as Spring Session keep their own transactions, but the application's REQUIRES_NEW reads the snapshot. */
+    private @Nullable BranchScope currentRead() throws SQLException {
+        BranchScope scope = SnapshotGuard.currentRead().orElse(null);
+        boolean independent = scope != null
+                && importedFor == null
+                && (guard.connection().getAutoCommit() || detector.isIndependent())
+                && enlistment.independentPackages().isCaller();
+        return independent ? null : scope;
+    }
+
+    /** Returns where the next statement must run if the database cannot import snapshots, and otherwise null. */
+    @Nullable
+    SnapshotStatements sessionStatements() throws SQLException {
+        BranchScope scope = currentRead();
+        if (scope == null) {
+            return null;
+        }
+        SnapshotGuard.requireOpen(scope);
+        scope.markRead();
+        try {
+            if (!(enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.SessionBound sql)) {
+                return null;
+            }
+            SnapshotLookup lookup = enlistment.snapshotLookup();
+            return new SnapshotStatements(scope, lookup.session(scope, guard.connection()), sql, lookup);
+        } catch (SQLException e) {
+            throw enlistment.snapshotLookup().lost(scope, e);
+        }
+    }
+
+    /** Imports the snapshot if necessary. Returns false if the operation is not part of a consistent read. */
+    boolean beforeOperation(@Nullable String text) throws SQLException {
+        if (importedFor != null && guard.driver().state() == DriverView.State.IDLE) {
+            onTransactionEnd();
+        }
+        BranchScope scope = currentRead();
+        if (importedFor != null && importedFor != scope) {
+            if (!implicit) {
+                throw SnapshotGuard.reject(
+                        importedFor,
+                        "a local transaction is used both inside and outside the snapshot. End it in between");
+            }
+            endImplicit();
+        }
+        if (scope == null) {
+            return false;
+        }
+        SnapshotGuard.requireOpen(scope);
+        scope.markRead();
+        if (!(enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql)) {
+            throw SnapshotGuard.reject(
+                    scope,
+                    "on MySQL and MariaDB, an unwrapped connection or a statement that was created"
+                            + " earlier cannot read the snapshot. Create statements through the DataSource's connection");
+        }
+        if (text != null && !sql.permits(text)) {
+            throw Guards.WRITES.rejectWrite(scope, "a statement tried to write or to leave the transaction", null);
+        }
+        if (importedFor == null) {
+            importSnapshot(scope, sql);
+        }
+        return true;
+    }
+
+    /** Like {@link #beforeOperation}, for a savepoint or a catalog query, after which an import would fail. */
+    boolean beforeImplicitBegin() throws SQLException {
+        if (currentRead() == null) {
+            return false;
+        }
+        if (!guard.connection().getAutoCommit()
+                && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable) {
+            beforeOperation(null);
+        }
+        return true;
+    }
+
+    private void importSnapshot(BranchScope scope, SnapshotSql.Importable sql) {
+        SnapshotLookup lookup = enlistment.snapshotLookup();
+        try {
+            String handle = lookup.handle(scope, guard.connection());
+            implicit = guard.connection().getAutoCommit();
+            sql.importSnapshot(guard.connection(), handle);
+            importedFor = scope;
+        } catch (SQLException e) {
+            endImplicitAfter(e);
+            throw lookup.lost(scope, e);
+        }
+    }
+
+    /** Records that statements may bypass the wrapper, so that the snapshot must stay imported between statements. */
+    void markUnwrapped() {
+        unwrapped = true;
+    }
+
+    void onStatementSuccess() throws SQLException {
+        if (!unwrapped) {
+            endImplicit();
+        }
+    }
+
+    /** Fails the read if the connection is lost. Other errors are the application's to handle. */
+    void onStatementFailure(SQLException e) throws SQLException {
+        BranchScope scope = importedFor;
+        if (scope == null) {
+            return;
+        }
+        endImplicitAfter(e);
+        String state = String.valueOf(e.getSQLState());
+        if (state.startsWith("08") || state.startsWith("57P")) {
+            throw enlistment.snapshotLookup().lost(scope, e);
+        }
+        if (unwrapped) {
+            beforeOperation(null);
+        }
+    }
+
+    private void endImplicitAfter(SQLException failure) {
+        try {
+            endImplicit();
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Ends the transaction of an auto-commit statement. A rollback would undo a SET. */
+    void endImplicit() throws SQLException {
+        if (implicit) {
+            onTransactionEnd();
+            Connection connection = guard.connection();
+            ConnectionCleanup.cleanUp(connection, () -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("commit");
+                }
+            });
+        }
+    }
+
+    void beforeSetAutoCommit(boolean on) throws SQLException {
+        if (importedFor != null && on != implicit) {
+            beforeTransactionEnd();
+        }
+    }
+
+    /** Called before a commit or a rollback. */
+    void beforeTransactionEnd() throws SQLException {
+        endImplicit();
+        onTransactionEnd();
+    }
+
+    private void onTransactionEnd() {
+        importedFor = null;
+        implicit = false;
+    }
+}

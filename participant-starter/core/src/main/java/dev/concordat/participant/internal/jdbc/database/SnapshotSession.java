@@ -1,0 +1,42 @@
+package dev.concordat.participant.internal.jdbc.database;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.locks.Lock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connection whose transaction holds a snapshot open.
+ *
+ * @param lock held while a reader executes a statement on the connection
+ */
+public record SnapshotSession(Connection connection, ConnectionMetadata metadata, Lock lock) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSession.class);
+
+    /** Returns how the handles of a database begin. The prefix differs on a replica and after a restart. */
+    public static String handlePrefix(ConnectionMetadata metadata) {
+        return metadata.database().cloneTag() + ".";
+    }
+
+    /** Ends the snapshot, without waiting for a statement that is still running. */
+    public void close() {
+        boolean idle = lock.tryLock();
+        try (connection) {
+            if (idle) {
+                ConnectionCleanup.cleanUp(connection, connection::rollback);
+            } else {
+                ConnectionCleanup.discard(connection);
+            }
+        } catch (SQLException e) {
+            LOG.debug("The connection of a snapshot was broken when it was released", e);
+        } finally {
+            if (idle) {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.snapshot.SnapshotOrders;
+import dev.concordat.participant.internal.snapshot.SnapshotSource;
+import dev.concordat.protocol.CutRequest;
+import dev.concordat.protocol.DatabaseSnapshot;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.support.JdbcUtils;
+
+/** Takes snapshots of the participating databases, with one connection per database and cut. Thread-safe. */
+public final class JdbcSnapshotSource implements SnapshotSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcSnapshotSource.class);
+    private static final int IDLE_CONNECTIONS = 2;
+    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(1);
+    /** Orders run one at a time, so a server that has vanished must not block one for long. */
+    private static final int NETWORK_TIMEOUT_MILLIS = 5_000;
+
+    private final CutRequest.Pin self;
+    private final DataSourceRegistry registry;
+    private final Dialects dialects = new Dialects();
+    private final Map<DatabaseEntry, PhaseTwoPool> pools = new HashMap<>();
+    private final Map<DatabaseEntry, SnapshotSql> products = new ConcurrentHashMap<>();
+    private boolean closed;
+
+    public JdbcSnapshotSource(CutRequest.Pin self, DataSourceRegistry registry) {
+        this.self = self;
+        this.registry = registry;
+    }
+
+    /** Returns one entry per database, so that all DataSources of a database read the same snapshot. */
+    private List<DatabaseEntry> entries() {
+        Map<Object, DatabaseEntry> byDatabase = new LinkedHashMap<>();
+        for (DatabaseEntry entry : registry.entries()) {
+            byDatabase.putIfAbsent(
+                    entry.database()
+                            .metadata()
+                            .<Object>map(ConnectionMetadata::database)
+                            .orElse(entry),
+                    entry);
+        }
+        return List.copyOf(byDatabase.values());
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return registry.entries().isEmpty();
+    }
+
+    @Override
+    public boolean isInstanceBound() {
+        return entries().stream().anyMatch(entry -> !(products.get(entry) instanceof SnapshotSql.Importable));
+    }
+
+    @Override
+    public void warmUp() {
+        closePoolsExcept(registry.entries());
+        for (DatabaseEntry entry : entries()) {
+            if (!products.containsKey(entry)) {
+                try {
+                    release(open(entry, CONNECTION_TIMEOUT));
+                } catch (SQLException e) {
+                    LOG.debug("Could not open a connection for snapshots, dataSource={}", entry.source(), e);
+                }
+            }
+        }
+    }
+
+    @Override
+    public Export export(Duration timeout) {
+        List<DatabaseSnapshot> snapshots = new ArrayList<>();
+        for (DatabaseEntry entry : entries()) {
+            try {
+                snapshots.add(open(entry, timeout));
+            } catch (SQLException | RuntimeException e) {
+                snapshots.forEach(this::release);
+                throw new IllegalStateException(
+                        "could not take a snapshot of " + entry.database() + ": " + e.getMessage(), e);
+            }
+        }
+        return new Export(snapshots, () -> snapshots.forEach(this::release));
+    }
+
+    private DatabaseSnapshot open(DatabaseEntry entry, Duration timeout) throws SQLException {
+        Connection connection = pool(entry).dataSource().getConnection();
+        try {
+            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+            ConnectionMetadata metadata = requirePrimary(entry, connection);
+            SnapshotSql sql = dialects.of(connection).snapshots();
+            connection.setAutoCommit(false);
+            SnapshotSql.Snapshot snapshot = sql.open(connection, timeout);
+            if (sql instanceof SnapshotSql.SessionBound) {
+                connection.setNetworkTimeout(
+                        Runnable::run, Math.toIntExact(timeout.toMillis() + NETWORK_TIMEOUT_MILLIS));
+            }
+            products.put(entry, sql);
+            String handle = SnapshotSession.handlePrefix(metadata) + snapshot.handle();
+            registry.databases()
+                    .snapshots()
+                    .put(handle, new SnapshotSession(connection, metadata, new ReentrantLock(true)));
+            return describe(
+                    metadata,
+                    handle,
+                    snapshot.export(),
+                    sql instanceof SnapshotSql.SessionBound ? self.channel() : null);
+        } catch (SQLException | RuntimeException e) {
+            JdbcUtils.closeConnection(connection);
+            pool(entry).reconnect();
+            throw e;
+        }
+    }
+
+    private void release(DatabaseSnapshot snapshot) {
+        SnapshotSession session = registry.databases().snapshots().remove(snapshot.handle());
+        if (session != null) {
+            session.close();
+        }
+    }
+
+    /** Only the server of phase two is known to show the commits for which the cut has waited. */
+    private ConnectionMetadata requirePrimary(DatabaseEntry entry, Connection connection) throws SQLException {
+        ConnectionMetadata metadata = registry.databases().metadataCache().of(connection);
+        boolean known = entry.database()
+                .metadata()
+                .filter(cached -> cached.database().equals(metadata.database()))
+                .isPresent();
+        if (metadata.standby()
+                || !(known || entry.database().fetchMetadata().database().equals(metadata.database()))) {
+            throw new SQLException("the server is a replica, or a failover is in progress");
+        }
+        return metadata;
+    }
+
+    @Override
+    public List<DatabaseSnapshot> createRestorePoint(String name) {
+        List<DatabaseSnapshot> points = new ArrayList<>();
+        for (DatabaseEntry entry : entries()) {
+            try (Connection connection = pool(entry).dataSource().getConnection()) {
+                connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+                ConnectionMetadata metadata = requirePrimary(entry, connection);
+                points.add(describe(
+                        metadata,
+                        dialects.of(connection).snapshots().createRestorePoint(connection, name),
+                        null,
+                        null));
+            } catch (SQLException e) {
+                throw new IllegalStateException(
+                        "could not create a restore point in " + entry.database() + ": " + e.getMessage(), e);
+            }
+        }
+        return points;
+    }
+
+    private DatabaseSnapshot describe(
+            ConnectionMetadata metadata, String handle, @Nullable String export, @Nullable String instance) {
+        return new DatabaseSnapshot(
+                self.participant(),
+                metadata.database().tag(),
+                handle,
+                "database " + metadata.name() + " on server "
+                        + metadata.database().server(),
+                export,
+                instance);
+    }
+
+    private synchronized PhaseTwoPool pool(DatabaseEntry entry) throws SQLException {
+        if (closed) {
+            throw new SQLException("the instance is shutting down");
+        }
+        PhaseTwoPool pool = pools.get(entry);
+        if (pool == null) {
+            pool = entry.connections()
+                    .forSnapshots(entry.source(), SnapshotOrders.MAX_OPEN, IDLE_CONNECTIONS, CONNECTION_TIMEOUT);
+            pools.put(entry, pool);
+        }
+        return pool;
+    }
+
+    private synchronized void closePoolsExcept(List<DatabaseEntry> retained) {
+        pools.forEach((entry, pool) -> {
+            if (!retained.contains(entry)) {
+                pool.close();
+            }
+        });
+        pools.keySet().retainAll(retained);
+        products.keySet().retainAll(retained);
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        closePoolsExcept(List.of());
+    }
+}

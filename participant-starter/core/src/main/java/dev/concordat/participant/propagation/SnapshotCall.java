@@ -1,0 +1,90 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.SnapshotHeader;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A call of a consistent read. Unless the response echoes the cut, the callee may have read current data, and the read fails. */
+record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarget target, boolean acceptsStubs)
+        implements OutgoingCall {
+
+    /** What a proxy returns while the callee is down. */
+    private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
+
+    static Optional<OutgoingCall> open(
+            BranchScope scope, CallTarget target, HostRules.Mode mode, boolean acceptsStubs) {
+        if (mode == HostRules.Mode.EXCLUDED) {
+            return Optional.empty();
+        }
+        if (mode == HostRules.Mode.UNLISTED) {
+            throw SnapshotGuard.reject(
+                    scope,
+                    "host '" + target.host() + "' would not receive the snapshot. Add it to"
+                            + " concordat.propagation.hosts, or to concordat.propagation.excluded-hosts"
+                            + " if its data need not be consistent");
+        }
+        SnapshotGuard.requireOpen(scope);
+        scope.markRead();
+        return Optional.of(new SnapshotCall(scope, scope.snapshot().orElseThrow(), target, acceptsStubs));
+    }
+
+    @Override
+    public boolean isEnlisted() {
+        return false;
+    }
+
+    @Override
+    public String header() {
+        return snapshot.withTimeLeft(scope.timeLeft()).format();
+    }
+
+    @Override
+    public String headerReportingRedirects() {
+        return header();
+    }
+
+    @Override
+    public void onResponse(int status, Function<String, @Nullable List<String>> headers) {
+        OutgoingCall.super.onResponse(status, headers);
+        List<String> echo = headers.apply(SnapshotHeader.ECHO);
+        if (acceptsStubs || (echo != null && echo.contains(snapshot.echo()))) {
+            return;
+        }
+        if (GATEWAY_ERRORS.contains(status)) {
+            throw SnapshotGuard.unavailable(scope, target + " returned status " + status, null);
+        }
+        throw SnapshotGuard.reject(
+                scope,
+                target + " did not confirm the snapshot (status " + status + " without the header "
+                        + SnapshotHeader.ECHO + "). It has an older starter or none, runs on WebFlux, or a proxy"
+                        + " responded or dropped the header. Upgrade its starter, or add it to"
+                        + " concordat.propagation.excluded-hosts if its data need not be consistent");
+    }
+
+    @Override
+    public void recordVotes(int status, @Nullable List<String> values) {
+        // There are no votes.
+    }
+
+    @Override
+    public BranchRefusedException onAbort(AbortHeader abort) {
+        return SnapshotGuard.fail(scope, new AbortCause(abort.reason(), "at " + target + ", " + abort.cause()), null);
+    }
+
+    /** The lost response may have reported a failure. */
+    @Override
+    public void onNoResponse(String problem) {
+        scope.branches()
+                .setGlobalRollbackOnly(new AbortCause(
+                        AbortHeader.SNAPSHOT_UNAVAILABLE, "the call to " + target + " got no response: " + problem));
+    }
+}

@@ -1,0 +1,121 @@
+package dev.concordat.verification.reads;
+
+import static dev.concordat.verification.site.SharedServers.execute;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.SnapshotUnavailableException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.InstalledPostgres;
+import dev.concordat.verification.support.LocalPostgres;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.web.client.RestClient;
+
+/** Tests consistent reads on PostgreSQL, with the coordinator of the test kit. */
+class PostgresReadsIT extends ConsistentReadCases {
+
+    private final LocalPostgres postgres = closeLater(InstalledPostgres.preferredIn(LocalPostgres::start));
+    private final InMemoryCoordinator coordinator = closeLater(new InMemoryCoordinator("concordat"));
+
+    @Override
+    Database createDatabase() {
+        return postgres.createDatabase();
+    }
+
+    @Override
+    Map<String, String> startCoordinators() {
+        return Map.of("concordat.coordinator.urls", coordinator.url().toString());
+    }
+
+    @Test
+    void restartedDatabaseFailsTheReadAndARetrySucceeds() throws SQLException {
+        assertThatThrownBy(() -> read(() -> {
+                    postgres.stop();
+                    postgres.restart();
+                    return front.call(a, "read-only");
+                }))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContaining("restarted");
+
+        for (WalletService service : List.of(a, b, secondB)) {
+            service.bean(DataSource.class)
+                    .unwrap(HikariDataSource.class)
+                    .getHikariPoolMXBean()
+                    .softEvictConnections();
+        }
+        await().atMost(LIMIT).ignoreExceptions().until(() -> {
+            transfer();
+            return read(() -> front.call(a, "jdbc") + front.call(b, "jdbc")) == 200;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0000000000000000, reused", "not-a-hash, malformed"})
+    void importRejectsAHandleWithAnotherHash(String hash, String cause) throws Exception {
+        String body = read(() -> {
+            String header = BranchScope.current()
+                    .flatMap(BranchScope::snapshot)
+                    .orElseThrow()
+                    .format();
+            return Objects.requireNonNull(RestClient.create()
+                    .get()
+                    .uri("http://127.0.0.1:" + a.port() + "/jdbc")
+                    .header(ReadOnlyHeader.NAME, header.replaceAll("\\.[0-9a-f]{16}", "." + hash))
+                    .exchange((request, response) -> String.valueOf(response.bodyTo(String.class))));
+        });
+
+        assertThat(body).contains("not-in-snapshot", cause);
+    }
+
+    @Test
+    void unwrappedConnectionAndSavepointsReadTheSnapshot() throws Exception {
+        List<Long> seen = read(a, BOTH, () -> {
+            execute(databaseA, "update wallet set balance = 7");
+            try (Connection connection = a.bean(DataSource.class).getConnection()) {
+                long direct = balance(((ConnectionProxy) connection).getTargetConnection());
+                connection.setAutoCommit(false);
+                connection.rollback(connection.setSavepoint());
+                long first = balance(connection);
+                connection.commit();
+                return List.of(direct, first, balance(connection));
+            }
+        });
+
+        assertThat(seen).containsOnly(100L);
+    }
+
+    private static long balance(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select balance from wallet")) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
+    @Test
+    void kitFailsOneSnapshotOnRequest() {
+        GlobalTransactionTemplate template = front.bean(GlobalTransactionTemplate.class);
+        coordinator.faults().failNextSnapshot();
+
+        assertThatThrownBy(() -> template.execute(BOTH, transaction -> 0))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContaining("The test has made");
+    }
+}

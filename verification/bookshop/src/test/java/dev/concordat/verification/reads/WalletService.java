@@ -1,0 +1,82 @@
+package dev.concordat.verification.reads;
+
+import dev.concordat.verification.site.Deployment;
+import dev.concordat.verification.support.Database;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.client.RestClient;
+
+/** One instance of a service in this JVM. With a database, it uses JPA with open-in-view and all of Hibernate's caches. */
+record WalletService(ConfigurableApplicationContext context, RestClient client) implements AutoCloseable {
+
+    private static final String ALWAYS =
+            ".*(concordat|\\.aop\\.|\\.context\\.|\\.jackson\\.|\\.converter\\.|\\.task\\.|boot\\.(restclient|webclient|http\\.client)\\.).*";
+    private static final String WITH_DATABASE =
+            ".*(\\.(transaction|jdbc|hibernate)\\.auto|\\.tomcat\\.autoconfigure\\.servlet|\\.webmvc\\.autoconfigure\\.(Disp|WebMvcAuto|error)).*";
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    static WalletService start(
+            String name, @Nullable Database database, boolean consents, Map<String, String> coordinators) {
+        Map<String, String> settings = new LinkedHashMap<>(coordinators);
+        settings.put("spring.application.name", name);
+        settings.put("concordat.participant.snapshots", String.valueOf(consents));
+        settings.put("concordat.propagation.hosts", "127.0.0.1");
+        settings.put("concordat.await-completion", "30s");
+        settings.put(
+                "spring.autoconfigure.exclude",
+                ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                        .filter(each -> !each.matches(ALWAYS) && !(database != null && each.matches(WITH_DATABASE)))
+                        .collect(Collectors.joining(",")));
+        SpringApplicationBuilder builder = new SpringApplicationBuilder(Application.class);
+        if (database == null) {
+            settings.put("spring.main.web-application-type", "none");
+        } else {
+            builder.sources(WalletController.class, WalletController.Reads.class);
+            settings.put("server.port", "0");
+            settings.put("spring.datasource.url", database.url());
+            settings.put("spring.datasource.username", database.user());
+            settings.put("spring.datasource.password", database.password());
+            settings.put("spring.datasource.hikari.minimum-idle", "1");
+            settings.put(
+                    "spring.jpa.properties.hibernate.cache.region.factory_class", MapRegionFactory.class.getName());
+            settings.put("spring.jpa.properties.hibernate.cache.use_query_cache", "true");
+        }
+        ConfigurableApplicationContext context =
+                builder.run(Deployment.arguments(settings).toArray(String[]::new));
+        return new WalletService(
+                context, context.getBean(RestClient.Builder.class).build());
+    }
+
+    <T> T bean(Class<T> type) {
+        return context.getBean(type);
+    }
+
+    int port() {
+        return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    }
+
+    long call(WalletService callee, String path) {
+        return get(client, callee.port(), path);
+    }
+
+    static long get(RestClient client, int port, String path) {
+        return client.get()
+                .uri("http://127.0.0.1:" + port + "/" + path)
+                .retrieve()
+                .requiredBody(Long.class);
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}
