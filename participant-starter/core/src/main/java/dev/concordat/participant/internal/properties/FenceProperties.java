@@ -2,12 +2,9 @@ package dev.concordat.participant.internal.properties;
 
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.convert.DurationStyle;
 
 /**
  * Purging of the fence table.
@@ -18,39 +15,12 @@ import org.springframework.boot.convert.DurationStyle;
 @ConfigurationProperties("concordat.participant")
 public record FenceProperties(@DefaultValue("7d") String fenceRetention) {
 
-    /** YAML reads an unquoted {@code off} as {@code false}. */
-    private static final Set<String> OFF = Set.of("off", "false", "never", "0", "-1");
-
-    private static final Duration MAX_RETENTION = Duration.ofDays(36_500);
-
     /**
      * The retention; empty if purging is switched off.
      *
      * @throws InvalidSettingException if the value is neither
      */
     public Optional<Duration> retention() {
-        String text = fenceRetention.strip();
-        if (OFF.contains(text.toLowerCase(Locale.ROOT))) {
-            return Optional.empty();
-        }
-        if (text.matches("[+-]?[0-9]+")) {
-            throw invalid("it has no unit");
-        }
-        Duration retention;
-        try {
-            retention = DurationStyle.detectAndParse(text);
-        } catch (IllegalArgumentException e) {
-            throw invalid("it is not a duration");
-        }
-        if (retention.isNegative() || retention.compareTo(MAX_RETENTION) > 0) {
-            throw invalid("it is negative or longer than 100 years");
-        }
-        return retention.isZero() ? Optional.empty() : Optional.of(retention);
-    }
-
-    private InvalidSettingException invalid(String reason) {
-        return new InvalidSettingException(
-                "concordat.participant.fence-retention is '" + fenceRetention + "': " + reason + ".",
-                "Set it to a duration such as 7d or 12h, or to off to keep all rows.");
+        return new Retention("concordat.participant.fence-retention", fenceRetention).parse();
     }
 }

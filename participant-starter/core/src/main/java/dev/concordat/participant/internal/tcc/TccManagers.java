@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
 import org.springframework.util.StringUtils;
@@ -83,7 +81,7 @@ record TccManagers(ListableBeanFactory beans) {
     static Optional<DataSource> usableDataSource(PlatformTransactionManager manager) {
         return DataSourceFinder.of(manager).stream()
                 .findFirst()
-                .filter(found -> DataSourceChain.enlists(found) && !isRouting(found));
+                .filter(found -> DataSourceChain.enlists(found) && !DataSourceChain.isRouting(found));
     }
 
     DataSource dataSource(TccMethod method, PlatformTransactionManager manager) {
@@ -93,18 +91,11 @@ record TccManagers(ListableBeanFactory beans) {
                 .orElseThrow(() -> method.invalid(
                         "uses a transaction manager without a participating DataSource, in which its records could be stored",
                         "Use the JDBC or JPA transaction manager of a DataSource that is not excluded."));
-        if (isRouting(dataSource)) {
+        if (DataSourceChain.isRouting(dataSource)) {
             throw method.invalid(
                     "uses a routing DataSource, so recovery could not find its records",
                     "Name the transaction manager of a single database in @Transactional.");
         }
         return dataSource;
-    }
-
-    private static boolean isRouting(DataSource dataSource) {
-        return dataSource instanceof AbstractRoutingDataSource
-                || (dataSource instanceof DelegatingDataSource wrapper
-                        && wrapper.getTargetDataSource() != null
-                        && isRouting(wrapper.getTargetDataSource()));
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.json.ValueComparison;
 import dev.concordat.participant.internal.tcc.StoredArguments.ContextValue;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;

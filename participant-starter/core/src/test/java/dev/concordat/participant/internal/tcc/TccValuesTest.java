@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.concordat.participant.internal.json.ValueComparison;
 import dev.concordat.protocol.internal.json.Json;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;

@@ -70,6 +70,14 @@ public final class DataSourceChain {
         return targets;
     }
 
+    /** Whether it chooses among several targets. */
+    public static boolean isRouting(DataSource dataSource) {
+        return dataSource instanceof AbstractRoutingDataSource
+                || (dataSource instanceof DelegatingDataSource wrapper
+                        && wrapper.getTargetDataSource() != null
+                        && isRouting(wrapper.getTargetDataSource()));
+    }
+
     /** Returns the HikariCP pool that a leaf wraps, or else the leaf itself. */
     static DataSource unwrapPool(DataSource leaf) {
         try {

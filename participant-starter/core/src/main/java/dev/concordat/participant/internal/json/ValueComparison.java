@@ -1,4 +1,4 @@
-package dev.concordat.participant.internal.tcc;
+package dev.concordat.participant.internal.json;
 
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import java.lang.reflect.Field;
@@ -36,7 +36,7 @@ import org.springframework.util.ReflectionUtils;
  * Compares a value with the copy that was read from its JSON. The application's classes are compared by their fields, because
  * {@code equals} may be missing or compare only an id. Collections are compared by their elements, whatever their class.
  */
-final class ValueComparison {
+public final class ValueComparison {
 
     private static final Set<String> DEFAULTS = Set.of("0", "0.0", "false", "");
 
@@ -49,7 +49,7 @@ final class ValueComparison {
     private ValueComparison() {}
 
     /** Describes the first difference by its path from {@code name}. It omits the values, which may be personal data. */
-    static Optional<String> difference(String name, @Nullable Object value, @Nullable Object copy) {
+    public static Optional<String> difference(String name, @Nullable Object value, @Nullable Object copy) {
         return new ValueComparison().compare(name, value, copy);
     }
 
@@ -250,7 +250,7 @@ final class ValueComparison {
     }
 
     /** Excludes the fields of bytecode enhancement, and Spring Data's pending domain events. */
-    private static boolean holdsData(Field field) {
+    public static boolean holdsData(Field field) {
         return !Modifier.isStatic(field.getModifiers())
                 && !field.isSynthetic()
                 && !field.getName().startsWith("$")
@@ -261,7 +261,8 @@ final class ValueComparison {
                 && field.trySetAccessible();
     }
 
-    private static boolean isJdkClass(Class<?> type) {
+    /** Whether the class belongs to the JDK, whose fields are not accessible. */
+    public static boolean isJdkClass(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
     }
 
