@@ -1,14 +1,16 @@
 package dev.concordat.participant;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}.
  *
- * @param name a label for logs, or null
+ * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
  * @param propagation how to treat an existing global transaction
  * @param rollbackFor exceptions that abort, in addition to {@link RuntimeException} and {@link Error}
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     concordat.await-completion}
  * @param snapshot the participants to read from one consistent snapshot; empty for a transaction that may write
  * @param idempotencyKey the key of which at most one transaction commits, or null
+ * @param idempotencyArguments the values that must be equal in all calls with that key
  */
 public record GlobalTransactionOptions(
         @Nullable String name,
@@ -34,7 +37,10 @@ public record GlobalTransactionOptions(
         @Nullable Duration lockWait,
         @Nullable Duration awaitCompletion,
         List<String> snapshot,
-        @Nullable String idempotencyKey) {
+        @Nullable String idempotencyKey,
+        List<@Nullable Object> idempotencyArguments) {
+
+    private static final int MAX_KEY_LENGTH = 255;
 
     /** The default options. */
     public static final GlobalTransactionOptions DEFAULTS =
@@ -86,7 +92,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 null,
                 List.of(),
-                null);
+                null,
+                List.of());
     }
 
     public GlobalTransactionOptions {
@@ -95,6 +102,10 @@ public record GlobalTransactionOptions(
                     "awaitCompletion must not be negative; use 0s to return at the decision");
         }
         snapshot = List.copyOf(snapshot);
+        if (idempotencyKey != null) {
+            requireValidKey(idempotencyKey);
+        }
+        idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
@@ -120,7 +131,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy with the given timeout. */
@@ -137,7 +149,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy with the given propagation mode. */
@@ -154,7 +167,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy with the given prepare mode. */
@@ -171,7 +185,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
@@ -188,7 +203,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
@@ -205,7 +221,8 @@ public record GlobalTransactionOptions(
                 newLockWait,
                 awaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy with the given longest wait for all databases to show the commit; zero returns at the decision. */
@@ -222,7 +239,8 @@ public record GlobalTransactionOptions(
                 lockWait,
                 newAwaitCompletion,
                 snapshot,
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
     /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
@@ -242,11 +260,22 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 List.of(participants),
-                idempotencyKey);
+                idempotencyKey,
+                idempotencyArguments);
     }
 
-    /** Returns a copy with the given idempotency key. It is a value, not an expression. */
+    /**
+     * Returns a copy with the given idempotency key, which is a value, not an expression. All transactions with the
+     * same {@link #name()} share their keys, as do all without a name.
+     *
+     * @throws InvalidIdempotencyKeyException if the key is null, blank or longer than 255 characters
+     */
     public GlobalTransactionOptions withIdempotencyKey(String key) {
+        return withIdempotencyKey(key, new Object[0]);
+    }
+
+    /** Like {@link #withIdempotencyKey(String)}, and rejects a repeated call whose {@code arguments} differ. */
+    public GlobalTransactionOptions withIdempotencyKey(String key, @Nullable Object... arguments) {
         return new GlobalTransactionOptions(
                 name,
                 timeout,
@@ -259,7 +288,19 @@ public record GlobalTransactionOptions(
                 lockWait,
                 awaitCompletion,
                 snapshot,
-                Objects.requireNonNull(key, "the idempotency key must not be null"));
+                requireValidKey(key),
+                Arrays.asList(arguments));
+    }
+
+    private static String requireValidKey(@Nullable String key) {
+        if (key != null && !key.isBlank() && key.length() <= MAX_KEY_LENGTH) {
+            return key;
+        }
+        String problem = key == null ? "null" : key.isBlank() ? "empty or blank" : "too long";
+        throw new InvalidIdempotencyKeyException(
+                "The idempotency key is " + problem + ". Use an id of the request with 1 to " + MAX_KEY_LENGTH
+                        + " characters, such as a UUID",
+                null);
     }
 
     /**

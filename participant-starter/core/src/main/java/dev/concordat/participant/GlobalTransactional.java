@@ -28,7 +28,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 public @interface GlobalTransactional {
 
-    /** A label for logs. Defaults to the class and method name. */
+    /** A label for logs, and the scope of idempotency keys. Defaults to the class and method name. */
     String name() default "";
 
     /** The time allowed until the decision, as {@code 30s} or {@code PT30S}. Defaults to {@code concordat.timeout}. */
@@ -80,7 +80,9 @@ public @interface GlobalTransactional {
 
     /**
      * The idempotency key, as a SpEL expression over the method's parameters, such as {@code "#request.id"}. Of all
-     * calls with one key at most one commits, and a repeated call returns the result of that one.
+     * calls with one key at most one commits, and a repeated call returns the result of that one. The method must
+     * begin its transaction. Keys are stored under {@link #name()}, or else under the method's signature, so set a name
+     * that survives refactoring.
      */
     String idempotencyKey() default "";
 }

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
  * Thrown when the commit request got no usable response in time. The transaction will commit everywhere or abort
  * everywhere without intervention, but this service does not know which.
  *
- * <p>Do not retry blindly, because the work may have committed. Query {@code GET /v1/transactions/{id}} on any
- * coordinator with {@link #transaction()}, and retry only if the transaction aborted.
+ * <p>A call with an {@linkplain GlobalTransactional#idempotencyKey() idempotency key} can be retried with the same key.
+ * Without one, query {@code GET /v1/transactions/{id}} on any coordinator with {@link #transaction()}, and retry only
+ * if the transaction aborted.
  */
 public class UnknownOutcomeException extends GlobalTransactionException {
 
@@ -20,7 +21,7 @@ public class UnknownOutcomeException extends GlobalTransactionException {
                 transaction,
                 "the outcome is not known (" + detail
                         + "). It may have committed, so query a coordinator with GET /v1/transactions/" + transaction
-                        + " before you retry the work.",
+                        + " before you retry the work. A call with an idempotency key can be retried without that check.",
                 cause);
     }
 }

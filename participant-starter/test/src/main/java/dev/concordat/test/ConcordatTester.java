@@ -33,6 +33,11 @@ public interface ConcordatTester {
         throw new UnsupportedOperationException("This tester does not support consistent reads");
     }
 
+    /** Deletes the application's idempotency keys, as if their retention had passed. Like other rows, they outlive a test. */
+    default void forgetIdempotencyKeys() {
+        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
+    }
+
     /** Begins a transaction in which the test is the initiator and calls the application's endpoints. */
     CallerTransaction begin();
 

@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.InitiatorSettings;
+import dev.concordat.participant.internal.initiator.KeyedTransactions;
 import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.initiator.SnapshotReader;
@@ -47,7 +48,8 @@ import org.springframework.util.function.SingletonSupplier;
     DiscoveryConfiguration.class,
     LockConfiguration.class,
     ClustersConfiguration.class,
-    SnapshotConfiguration.class
+    SnapshotConfiguration.class,
+    IdempotencyConfiguration.class
 })
 class ConcordatAutoConfiguration {
 
@@ -96,6 +98,7 @@ class ConcordatAutoConfiguration {
             OnePhaseCommits onePhase,
             ObjectProvider<OwnBranches> ownBranches,
             SnapshotReader snapshots,
+            ObjectProvider<KeyedTransactions> keys,
             TransactionLocks locks) {
         if (identity.missingSetting() != null) {
             return new UnconfiguredTransactionTemplate(identity.missingSetting());
@@ -121,6 +124,7 @@ class ConcordatAutoConfiguration {
                         SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
                 .withOnePhase(onePhase)
                 .withSnapshots(snapshots)
+                .withKeys(keys.getIfAvailable())
                 .withLocks(locks);
     }
 

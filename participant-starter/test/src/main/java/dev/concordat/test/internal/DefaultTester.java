@@ -1,6 +1,7 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.participant.autoconfigure.ConcordatConnectionDetails;
+import dev.concordat.participant.internal.idempotency.KeyDatabase;
 import dev.concordat.participant.tcc.TccCompletedEvent;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.test.CallerTransaction;
@@ -74,6 +75,11 @@ final class DefaultTester implements ConcordatTester {
     @Override
     public void failNextSnapshot() {
         coordinator.faults().failNextSnapshot();
+    }
+
+    @Override
+    public void forgetIdempotencyKeys() {
+        context.getBean(KeyDatabase.class).clear();
     }
 
     @Override

@@ -72,6 +72,17 @@ class KitIT extends Shop.OnPostgres {
     }
 
     @Test
+    void serviceWithoutIdempotencyKeysHasNoTableForThem(@Autowired JdbcClient jdbc) {
+        orders.place("book", () -> {});
+
+        assertThat(jdbc.sql("select tablename from pg_tables")
+                        .query(String.class)
+                        .list())
+                .contains("concordat_fence")
+                .doesNotContain("concordat_idempotency");
+    }
+
+    @Test
     void scriptedAbortAppliesToOneCommit() {
         concordat.abortNextCommit();
 

@@ -49,6 +49,15 @@ public final class PersistenceContexts {
         return contexts;
     }
 
+    /** Returns the idle connections of the thread's contexts to their pools, before the thread requests another one. */
+    public static void releaseConnections() {
+        if (HIBERNATE) {
+            TransactionSynchronizationManager.getResourceMap()
+                    .keySet()
+                    .forEach(SuspendedEntityManager::releaseConnection);
+        }
+    }
+
     /** Whether the value is or holds an entity that only a suspended context manages, so that changes to it are not stored now. */
     public boolean isSuspended(@Nullable Object value) {
         return suspended.stream().anyMatch(context -> context.isOnlyManagerOf(value));

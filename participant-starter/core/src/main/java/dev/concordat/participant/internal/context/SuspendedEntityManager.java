@@ -48,6 +48,14 @@ record SuspendedEntityManager(
         return Optional.of(new SuspendedEntityManager(factory, original, replacement, snapshots));
     }
 
+    static void releaseConnection(Object key) {
+        EntityManagerHolder holder = idleHolder(key);
+        HibernateSession session = holder == null ? null : hibernate(holder);
+        if (session != null) {
+            session.releaseConnection();
+        }
+    }
+
     private static @Nullable HibernateSession hibernate(EntityManagerHolder holder) {
         return PersistenceContexts.HIBERNATE ? HibernateSession.of(holder) : null;
     }

@@ -27,6 +27,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile OnePhaseCommits onePhase = OnePhaseCommits.disabled();
     private volatile SnapshotReader snapshots;
+    private volatile @Nullable KeyedTransactions keys;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -69,6 +70,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         return this;
     }
 
+    /** Sets what runs the transactions that have an idempotency key, and returns this template. */
+    public CoordinatedTransactionTemplate withKeys(@Nullable KeyedTransactions runner) {
+        keys = runner;
+        return this;
+    }
+
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
     @Override
     public void destroy() {
@@ -81,6 +88,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         SnapshotReader.validate(options);
         boolean active = BranchScope.current().isPresent();
         requireTransactionForLocks(options, active);
+        KeyedTransactions.requireOwnTransaction(options, active);
         return switch (options.propagation()) {
             case REQUIRED -> active ? join(options, callback) : beginUnlessStray(options, callback);
             case REQUIRES_NEW -> runSuspended(() -> begin(options, callback));
@@ -147,7 +155,29 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         if (!options.snapshot().isEmpty()) {
             return snapshots.read(options, callback);
         }
-        BranchScope scope = initiator.begin(options);
+        if (options.idempotencyKey() == null) {
+            return runNew(initiator.begin(options), options, callback);
+        }
+        KeyedTransactions runner = keys;
+        if (runner == null) {
+            throw new IllegalStateException(
+                    "Idempotency keys are stored in the service's database. Configure a DataSource");
+        }
+        return runner.execute(options, callback, new KeyedTransactions.Steps<T, E>() {
+            @Override
+            public BranchScope begin() {
+                return initiator.begin(options);
+            }
+
+            @Override
+            public T run(BranchScope scope, GlobalTransactionCallback<T, E> work) throws E {
+                return runNew(scope, options, work);
+            }
+        });
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T runNew(
+            BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         scope.useLocks(locks);
         onePhase.onBegin(scope, options);
         try {

@@ -10,7 +10,10 @@ import dev.concordat.protocol.internal.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
 
 /**
@@ -21,11 +24,17 @@ public final class DisabledTransactionTemplate implements GlobalTransactionTempl
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Logger LOG = LoggerFactory.getLogger(DisabledTransactionTemplate.class);
+
+    private final AtomicBoolean warnedOfKeys = new AtomicBoolean();
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
 
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        if (options.idempotencyKey() != null && !warnedOfKeys.getAndSet(true)) {
+            LOG.warn("Idempotency keys have no effect while the starter is disabled, so repeated calls run again");
+        }
         Propagation propagation = options.propagation();
         if (propagation == Propagation.NOT_SUPPORTED || propagation == Propagation.NEVER) {
             return callback.execute(null);

@@ -23,13 +23,13 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
     private static final String TRANSACTION_ADVISOR_BEAN =
             "org.springframework.transaction.config.internalTransactionAdvisor";
 
+    private final transient GlobalTransactionalSource source = new GlobalTransactionalSource();
     private final transient Pointcut pointcut;
     private final transient Advice advice;
     private transient @Nullable BeanFactory beans;
 
     /** Takes a supplier, because advisors are created before most other beans. */
     public GlobalTransactionalAdvisor(Supplier<GlobalTransactionTemplate> template) {
-        GlobalTransactionalSource source = new GlobalTransactionalSource();
         this.advice = new GlobalTransactionalInterceptor(source, template);
         this.pointcut = new StaticMethodMatcherPointcut() {
             @Override
@@ -37,6 +37,11 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
                 return source.find(method, type).isPresent();
             }
         };
+    }
+
+    /** Whether a method that has been advised so far has an idempotency key. */
+    public boolean hasIdempotencyKeys() {
+        return source.hasIdempotencyKeys();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.GlobalTransaction;
+import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
@@ -42,7 +43,7 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
         if (needsTransaction(options.propagation())) {
             LazyResults.rejectIfLazy(call.getMethod());
         }
-        return new Invocation(call).execute(template.get(), options);
+        return new Invocation(call).execute(template.get(), options, found.get().key());
     }
 
     private static boolean needsTransaction(Propagation propagation) {
@@ -69,9 +70,14 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
         }
 
         @Nullable
-        Object execute(GlobalTransactionTemplate template, GlobalTransactionOptions options) throws Throwable {
+        Object execute(
+                GlobalTransactionTemplate template, GlobalTransactionOptions options, @Nullable KeyExpression key)
+                throws Throwable {
+            GlobalTransactionCallback<@Nullable Object, Throwable> callback = this::proceed;
             try {
-                return template.<@Nullable Object, Throwable>execute(options, this::proceed);
+                return template.<@Nullable Object, Throwable>execute(
+                        options,
+                        key == null ? callback : new KeyedTransactions.TypedCallback<>(key.resultType(), callback));
             } catch (Throwable thrown) {
                 if (thrown.equals(failure)) {
                     return failedFuture;

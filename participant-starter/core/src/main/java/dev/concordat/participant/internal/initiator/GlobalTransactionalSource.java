@@ -25,12 +25,16 @@ final class GlobalTransactionalSource {
     private final ConcurrentMap<MethodClassKey, Optional<Attributes>> cache = new ConcurrentHashMap<>();
 
     /** The attributes of an annotation. Lock names depend on the arguments, so the options have none. */
-    record Attributes(GlobalTransactionOptions options, LockExpressions locks) {
+    record Attributes(
+            GlobalTransactionOptions options,
+            LockExpressions locks,
+            @Nullable KeyExpression key) {
 
         GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
+            GlobalTransactionOptions keyed = key == null ? options : key.apply(options, target, arguments);
             return locks.expressions().isEmpty()
-                    ? options
-                    : options.withLocks(locks.evaluate(target, arguments).toArray(String[]::new));
+                    ? keyed
+                    : keyed.withLocks(locks.evaluate(target, arguments).toArray(String[]::new));
         }
     }
 
@@ -43,6 +47,10 @@ final class GlobalTransactionalSource {
         return method.getDeclaringClass() == Object.class
                 ? Optional.empty()
                 : cache.computeIfAbsent(new MethodClassKey(method, type), key -> read(method, type));
+    }
+
+    boolean hasIdempotencyKeys() {
+        return cache.values().stream().flatMap(Optional::stream).anyMatch(found -> found.key() != null);
     }
 
     private static Optional<Attributes> read(Method called, Class<?> type) {
@@ -59,7 +67,9 @@ final class GlobalTransactionalSource {
         }
         return Optional.ofNullable(found)
                 .map(annotation -> new Attributes(
-                        options(annotation, method, type), LockExpressions.parse(method, annotation.locks())));
+                        options(annotation, method, type),
+                        LockExpressions.parse(method, annotation.locks()),
+                        KeyExpression.parse(annotation, method, type)));
     }
 
     private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
@@ -80,7 +90,8 @@ final class GlobalTransactionalSource {
                 duration(annotation.lockWait()),
                 duration(annotation.awaitCompletion()),
                 List.of(annotation.snapshot()),
-                null);
+                null,
+                List.of());
     }
 
     private static @Nullable Duration duration(String attribute) {

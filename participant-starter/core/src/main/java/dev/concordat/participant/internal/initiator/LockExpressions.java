@@ -24,7 +24,7 @@ record LockExpressions(Method method, List<Expression> expressions) {
         SpelExpressionParser parser = new SpelExpressionParser();
         try {
             List<SpelExpression> parsed = Stream.of(texts).map(parser::parseRaw).toList();
-            parsed.forEach(expression -> LockNameParts.checkOperands(expression.getAST()));
+            parsed.forEach(expression -> LockNameParts.LOCK.checkOperands(expression.getAST()));
             return new LockExpressions(method, List.copyOf(parsed));
         } catch (ExpressionException e) {
             throw invalid(method, e.getMessage(), e);
@@ -63,7 +63,7 @@ record LockExpressions(Method method, List<Expression> expressions) {
         }
         return ObjectUtils.isArray(value)
                 ? Stream.of(ObjectUtils.toObjectArray(value)).flatMap(this::names)
-                : Stream.of(LockNameParts.name(value));
+                : Stream.of(LockNameParts.LOCK.name(value));
     }
 
     private static IllegalArgumentException invalid(

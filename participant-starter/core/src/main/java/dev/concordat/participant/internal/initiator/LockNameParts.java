@@ -22,7 +22,7 @@ import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
-/** Rejects values whose text does not identify what a lock guards. */
+/** Rejects values whose text does not identify what a lock or an idempotency key guards. */
 final class LockNameParts {
 
     /** The result of {@code Object.toString()}, also inside the text of another object. */
@@ -32,10 +32,17 @@ final class LockNameParts {
     private static final Set<String> STRING_TYPES = Set.of("T(String)", "T(java.lang.String)");
     private static final Set<String> TEXT_METHODS = Set.of("format", "formatted", "join", "valueOf");
 
-    private LockNameParts() {}
+    static final LockNameParts LOCK = new LockNameParts("lock");
+    static final LockNameParts KEY = new LockNameParts("key");
+
+    private final String noun;
+
+    private LockNameParts(String noun) {
+        this.noun = noun;
+    }
 
     /** Makes each {@code +} and each formatting method of {@code String} check its operands. SpEL appends null as text, without calling any hook of the evaluation context. */
-    static void checkOperands(SpelNode node) {
+    void checkOperands(SpelNode node) {
         for (int child = 0; child < node.getChildCount(); child++) {
             checkOperands(node.getChild(child));
         }
@@ -53,13 +60,13 @@ final class LockNameParts {
         return node instanceof StringLiteral || STRING_TYPES.contains(node.toStringAST());
     }
 
-    private static void wrapOperands(SpelNode node, boolean appended) {
+    private void wrapOperands(SpelNode node, boolean appended) {
         SpelNodeImpl[] operands =
                 (SpelNodeImpl[]) Objects.requireNonNull(new DirectFieldAccessor(node).getPropertyValue("children"));
         Arrays.setAll(operands, index -> new CheckedOperand(operands[index], appended));
     }
 
-    private static final class CheckedOperand extends SpelNodeImpl {
+    private final class CheckedOperand extends SpelNodeImpl {
 
         private final boolean appended;
 
@@ -74,7 +81,7 @@ final class LockNameParts {
             Object value = requireIdentifying(result.getValue(), toStringAST());
             boolean multiValued = value instanceof Collection
                     || (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[]));
-            if (appended && multiValued) {
+            if (appended && multiValued && LOCK.equals(LockNameParts.this)) {
                 throw new EvaluationException("appending the collection " + toStringAST()
                         + " would lock none of its elements. Write #ids.!['customer:' + #this]");
             }
@@ -88,7 +95,7 @@ final class LockNameParts {
     }
 
     /** Returns the text of a complete name. */
-    static String name(@Nullable Object value) {
+    String name(@Nullable Object value) {
         String name = requireIdentifying(value, "a name").toString();
         Matcher matcher = DEFAULT_TEXT.matcher(name);
         while (name.length() <= LockName.MAX_LENGTH && matcher.find()) {
@@ -100,9 +107,10 @@ final class LockNameParts {
         return name;
     }
 
-    private static Object requireIdentifying(@Nullable Object value, String description) {
+    private Object requireIdentifying(@Nullable Object value, String description) {
         if (value == null || Optional.empty().equals(value)) {
-            throw new EvaluationException(description + " is null or empty, so unrelated calls would share one lock");
+            throw new EvaluationException(
+                    description + " is null or empty, so unrelated calls would share one " + noun);
         }
         if (!ObjectUtils.isArray(value) && ObjectUtils.identityToString(value).equals(value.toString())) {
             throw missingToString(value.getClass().getName());
@@ -110,8 +118,8 @@ final class LockNameParts {
         return value;
     }
 
-    private static EvaluationException missingToString(String type) {
+    private EvaluationException missingToString(String type) {
         return new EvaluationException(
-                type + " does not override toString(), so equal values would get different locks. Use its id");
+                type + " does not override toString(), so equal values would get different " + noun + "s. Use its id");
     }
 }

@@ -1,0 +1,21 @@
+package dev.concordat.participant;
+
+import dev.concordat.protocol.TransactionId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown when an earlier call with the same idempotency key has committed, but its result cannot be returned: it threw
+ * an exception that does not abort, or the result type has changed. Retrying does not help.
+ */
+public class ResultUnavailableException extends GlobalTransactionException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** Creates an exception for the transaction that committed. */
+    public ResultUnavailableException(TransactionId transaction, String problem, @Nullable Throwable cause) {
+        super(
+                transaction,
+                "it committed with the same idempotency key, so the work was not repeated, but " + problem,
+                cause);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.idempotency.IdempotentTransactions;
+import dev.concordat.participant.internal.idempotency.KeyDatabase;
+import dev.concordat.participant.internal.json.ExactJson;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.properties.IdempotencyProperties;
+import dev.concordat.participant.internal.properties.OnePhaseProperties;
+import dev.concordat.protocol.internal.json.Json;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configures idempotency keys. The database is not touched unless the application uses one. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(JdbcTemplate.class)
+@EnableConfigurationProperties(IdempotencyProperties.class)
+class IdempotencyConfiguration {
+
+    @Bean
+    KeyDatabase concordatKeyDatabase(
+            ConfigurableListableBeanFactory beans,
+            Identity identity,
+            ConcordatProperties properties,
+            IdempotencyProperties idempotency) {
+        return new KeyDatabase(
+                beans,
+                identity.participant(),
+                idempotency,
+                properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS);
+    }
+
+    @Bean
+    IdempotentTransactions concordatIdempotentTransactions(
+            BeanFactory beans, KeyDatabase database, IdempotencyProperties idempotency, OnePhaseProperties onePhase) {
+        return new IdempotentTransactions(
+                database,
+                new ExactJson(SingletonSupplier.of(() -> Json.ofApplication(beans))::obtain),
+                idempotency.maxWait(),
+                onePhase.onePhaseCommit());
+    }
+}

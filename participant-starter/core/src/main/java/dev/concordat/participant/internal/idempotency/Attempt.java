@@ -1,0 +1,134 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.GlobalTransaction;
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.initiator.KeyedTransactions;
+import dev.concordat.protocol.AbortReason;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One transaction of a call with an idempotency key. It commits only together with its result. */
+final class Attempt<T extends @Nullable Object, E extends Throwable> {
+
+    private static final String CLAIM_LOST = "its claim of the idempotency key has expired";
+
+    private final KeyTable table;
+    private final KeyedCall call;
+    private final BranchScope scope;
+    private final StoredResults results;
+    private final boolean onePhase;
+    private @Nullable String onePhaseResult;
+
+    Attempt(KeyTable table, KeyedCall call, BranchScope scope, StoredResults results, boolean onePhase) {
+        this.table = table;
+        this.call = call;
+        this.scope = scope;
+        this.results = results;
+        this.onePhase = onePhase;
+    }
+
+    /** Runs the work of the transaction that has claimed the key. */
+    T run(
+            GlobalTransactionOptions options,
+            GlobalTransactionCallback<T, E> callback,
+            KeyedTransactions.Steps<T, E> steps)
+            throws E {
+        try {
+            T result = steps.run(scope, transaction -> executeAndStore(options, callback, transaction));
+            if (onePhaseResult != null) {
+                commitInOnePhase(onePhaseResult);
+            }
+            return result;
+        } catch (Throwable failure) {
+            Optional<KeyTable.Row> committed = release(failure).filter(row -> row.result() != null);
+            if (committed.isPresent() && !(failure instanceof Error)) {
+                return replay(committed.get());
+            }
+            throw failure;
+        }
+    }
+
+    /** Returns the result of the transaction that has committed. */
+    @SuppressWarnings({"unchecked", "NullAway"}) // The same operation returned this value, null included.
+    T replay(KeyTable.Row row) {
+        call.requireSameArguments(row);
+        return (T) results.read(row.transaction(), Objects.requireNonNull(row.result()));
+    }
+
+    private T executeAndStore(
+            GlobalTransactionOptions options,
+            GlobalTransactionCallback<T, E> callback,
+            @Nullable GlobalTransaction transaction)
+            throws E {
+        T result;
+        try {
+            result = callback.execute(transaction);
+        } catch (Throwable thrown) {
+            if (!options.abortsOn(thrown)) {
+                try {
+                    store(() -> StoredResults.writeException(thrown), false);
+                } catch (RuntimeException e) {
+                    e.addSuppressed(thrown);
+                    throw e;
+                }
+            }
+            throw thrown;
+        }
+        store(() -> results.write(scope.transaction(), result), onePhase);
+        return result;
+    }
+
+    private void store(Supplier<String> result, boolean allowOnePhase) {
+        if (scope.timeLeft().isZero() || scope.branches().rollbackOnly().isPresent()) {
+            return;
+        }
+        try {
+            String text = result.get();
+            if (allowOnePhase && !scope.wasUsed() && !scope.wasPropagated()) {
+                onePhaseResult = text;
+            } else if (!table.storeInBranch(call, scope.transaction(), text)) {
+                scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), CLAIM_LOST);
+            }
+        } catch (RuntimeException | Error e) {
+            // Otherwise noRollbackFor could commit the work without its key.
+            scope.branches()
+                    .setRollbackOnly(
+                            AbortReason.REQUESTED.wireName(), "the result for its idempotency key could not be stored");
+            throw e;
+        }
+    }
+
+    private void commitInOnePhase(String result) {
+        boolean stored;
+        try {
+            stored = table.storeNow(call, scope.transaction(), result);
+        } catch (RuntimeException e) {
+            throw new UnknownOutcomeException(scope.transaction(), "the local commit of its idempotency key failed", e);
+        }
+        if (!stored) {
+            throw new GlobalTransactionAbortedException(
+                    scope.transaction(), AbortReason.DEADLINE_PASSED.wireName(), CLAIM_LOST, null);
+        }
+    }
+
+    /** A claim that cannot be released expires with the transaction's timeout. */
+    private Optional<KeyTable.Row> release(Throwable failure) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return table.release(call, scope.transaction());
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+            return Optional.empty();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

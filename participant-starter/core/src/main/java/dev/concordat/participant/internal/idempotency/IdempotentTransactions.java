@@ -1,0 +1,87 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.IdempotencyKeyInUseException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.initiator.KeyedTransactions;
+import dev.concordat.participant.internal.json.ExactJson;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.CannotAcquireLockException;
+
+/** Claims a call's key and runs the call, or waits for the call that has the key and returns its result. Thread-safe. */
+public final class IdempotentTransactions implements KeyedTransactions {
+
+    private static final long FIRST_PAUSE_MILLIS = 5;
+    private static final long MAX_PAUSE_MILLIS = 200;
+
+    private final KeyDatabase database;
+    private final ExactJson json;
+    private final @Nullable Duration maxWait;
+    private final boolean onePhase;
+
+    /** With {@code onePhase}, a key that is its transaction's only work commits without the coordinators. */
+    public IdempotentTransactions(KeyDatabase database, ExactJson json, @Nullable Duration maxWait, boolean onePhase) {
+        if (maxWait != null && maxWait.isNegative()) {
+            throw new InvalidSettingException(
+                    "concordat.idempotency.max-wait is negative.",
+                    "Set it to a duration such as 2s, or to 0s not to wait.");
+        }
+        this.database = database;
+        this.json = json;
+        this.maxWait = maxWait;
+        this.onePhase = onePhase;
+    }
+
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> T execute(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Steps<T, E> steps) throws E {
+        KeyedCall call = KeyedCall.of(options);
+        KeyTable table = database.store();
+        StoredResults results = new StoredResults(
+                json,
+                callback instanceof TypedCallback<T, E> typed ? typed.resultType() : null,
+                database.classLoader());
+        long start = System.nanoTime();
+        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
+            // Each poll begins a new transaction, so that waiting does not shorten the work's timeout.
+            BranchScope scope = steps.begin();
+            Duration timeout = scope.timeLeft();
+            Attempt<T, E> attempt = new Attempt<>(table, call, scope, results, onePhase);
+            KeyTable.Row row = table.claim(call, scope.transaction(), timeout)
+                    .or(() -> table.claim(call, scope.transaction(), scope.timeLeft()))
+                    .orElse(null);
+            if (row != null && row.transaction().equals(scope.transaction())) {
+                return attempt.run(options, callback, steps);
+            }
+            if (row != null && row.result() != null) {
+                return attempt.replay(row);
+            }
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(timeout) >= 0
+                    || (maxWait != null && waited.compareTo(maxWait) >= 0)
+                    || !pause(pause)) {
+                if (row == null) {
+                    throw new CannotAcquireLockException(
+                            "Could not claim the idempotency key, because its row is locked. Retry with the same key");
+                }
+                call.requireSameArguments(row);
+                throw new IdempotencyKeyInUseException(row.transaction(), call.operation());
+            }
+        }
+    }
+
+    /** Returns false if the thread was interrupted. */
+    private static boolean pause(long millis) {
+        try {
+            TimeUnit.MILLISECONDS.sleep(millis);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

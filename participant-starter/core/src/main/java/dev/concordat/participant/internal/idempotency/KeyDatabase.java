@@ -1,0 +1,149 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.internal.context.ExemptWrites;
+import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
+import dev.concordat.participant.internal.properties.IdempotencyProperties;
+import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.protocol.ParticipantName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Opens the table of idempotency keys when it is first needed, and purges it from then on. Thread-safe. */
+public final class KeyDatabase implements SmartInitializingSingleton, DisposableBean {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyDatabase.class);
+    private static final long MIN_PURGE_SECONDS = 1;
+    private static final long MAX_PURGE_SECONDS = 30;
+    private static final String REMEDY =
+            "Set concordat.idempotency.data-source to the name of a participating DataSource bean of one PostgreSQL, MySQL or MariaDB database.";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final ParticipantName participant;
+    private final @Nullable String dataSourceName;
+    private final Optional<Duration> retention;
+    private final boolean mayCreate;
+    private final BackgroundWork background = new BackgroundWork(1);
+    private final SingletonSupplier<Optional<KeyTable>> store =
+            SingletonSupplier.of(() -> ExemptWrites.call(this::open));
+
+    /** {@code mayCreate} is whether the starter may create tables. */
+    public KeyDatabase(
+            ConfigurableListableBeanFactory beans,
+            ParticipantName participant,
+            IdempotencyProperties properties,
+            boolean mayCreate) {
+        this.beans = beans;
+        this.participant = participant;
+        this.dataSourceName = properties.dataSource();
+        this.retention = properties.retentionPeriod();
+        this.mayCreate = mayCreate;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (beans.getBean(GlobalTransactionalAdvisor.class).hasIdempotencyKeys()) {
+            try {
+                var unused = store.obtain();
+            } catch (DataAccessException e) {
+                LOG.warn(
+                        "Could not check the table concordat_idempotency yet. Calls with a key fail until it is reachable, problem={}",
+                        e.toString());
+            }
+        }
+    }
+
+    /** Returns the loader of the classes that stored results name. */
+    @Nullable
+    ClassLoader classLoader() {
+        return beans.getBeanClassLoader();
+    }
+
+    /** Deletes the keys of all finished calls, for tests. */
+    public void clear() {
+        store().purge(Duration.ZERO);
+    }
+
+    KeyTable store() {
+        return store.obtain()
+                .orElseThrow(() -> new InvalidSettingException(
+                        "Idempotency keys cannot be stored in this kind of database.", REMEDY));
+    }
+
+    /** Uses another thread, because the caller's may select a tenant's schema, and all instances must find one table. */
+    private Optional<KeyTable> open() {
+        DataSource dataSource = dataSource();
+        PersistenceContexts.releaseConnections();
+        try {
+            Optional<KeyTable> opened = CompletableFuture.supplyAsync(
+                            () -> ExemptWrites.call(() -> open(dataSource)),
+                            task -> new Thread(null, task, "concordat-idempotency-table", 0, false).start())
+                    .join();
+            opened.ifPresent(keys -> retention.ifPresent(age -> background.repeat(
+                    "purge idempotency keys",
+                    Duration.ofSeconds(Math.max(MIN_PURGE_SECONDS, Math.min(MAX_PURGE_SECONDS, age.toSeconds()))),
+                    () -> keys.purge(age))));
+            return opened;
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Returns empty for an unsupported product, so that a test with an embedded database can still start. */
+    private Optional<KeyTable> open(DataSource dataSource) {
+        try (Connection connection = dataSource.getConnection()) {
+            connection.setAutoCommit(true);
+            KeyDialect dialect = KeyDialect.of(connection.getMetaData().getDatabaseProductName());
+            if (dialect == null) {
+                return Optional.empty();
+            }
+            String table = dialect.tables.require(connection, "idempotency", "Idempotency keys", mayCreate);
+            return Optional.of(new KeyTable(
+                    new KeyTransactions(dataSource, dialect.isolation(connection.getTransactionIsolation())),
+                    dialect,
+                    table,
+                    participant.value()));
+        } catch (SQLException e) {
+            throw new CannotGetJdbcConnectionException("Could not look up the table concordat_idempotency", e);
+        }
+    }
+
+    private DataSource dataSource() {
+        DataSource found;
+        try {
+            found = StringUtils.hasText(dataSourceName)
+                    ? beans.getBean(dataSourceName, DataSource.class)
+                    : beans.getBean(DataSource.class);
+        } catch (BeansException e) {
+            throw new InvalidSettingException("Idempotency keys need a DataSource: " + e.getMessage() + ".", REMEDY);
+        }
+        if (DataSourceChain.isRouting(found) || !DataSourceChain.enlists(found)) {
+            throw new InvalidSettingException(
+                    "Idempotency keys cannot be stored in a routing or excluded DataSource.", REMEDY);
+        }
+        return found;
+    }
+
+    @Override
+    public void destroy() {
+        background.close();
+    }
+}

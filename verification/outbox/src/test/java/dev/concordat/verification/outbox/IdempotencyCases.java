@@ -1,0 +1,426 @@
+package dev.concordat.verification.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.IdempotencyKeyInUseException;
+import dev.concordat.participant.IdempotencyKeyReusedException;
+import dev.concordat.participant.InvalidIdempotencyKeyException;
+import dev.concordat.participant.Prepare;
+import dev.concordat.participant.Propagation;
+import dev.concordat.participant.ResultUnavailableException;
+import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.UnstorableResultException;
+import dev.concordat.participant.internal.idempotency.KeyDatabase;
+import dev.concordat.participant.internal.properties.IdempotencyProperties;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.test.ConcordatTester;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.messaging.support.GenericMessage;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The behaviour of idempotency keys on every database. */
+@SpringBootTest
+@ConcordatTest
+@DirtiesContext
+@Import(IdempotencyCases.Payments.class)
+abstract class IdempotencyCases {
+
+    private final String key = UUID.randomUUID().toString();
+    private final Request request = new Request(key, 10);
+    private final GlobalTransactionOptions once = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey(key);
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @AutoClose
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @Autowired
+    private ConcordatTester concordat;
+
+    @Autowired
+    private Payments payments;
+
+    @Autowired
+    private GlobalTransactionTemplate template;
+
+    @Autowired
+    private Shop.Work work;
+
+    @Autowired
+    private JdbcTemplate jdbc;
+
+    record Request(@Nullable String id, int cents) {}
+
+    record Receipt(int run, OffsetDateTime at) {}
+
+    static class Payments {
+        @GlobalTransactional(idempotencyKey = "#request.id")
+        public Receipt pay(Request request, Supplier<Receipt> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#request.id", prepare = Prepare.ON_REQUEST)
+        @Transactional(isolation = Isolation.REPEATABLE_READ)
+        public Receipt converse(Request request, Supplier<Receipt> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "'refund:' + #request.id", noRollbackFor = RuntimeException.class)
+        public Object untyped(Request request, Supplier<Object> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#p0")
+        public CompletableFuture<ResponseEntity<List<Receipt>>> respond(String id, Supplier<Receipt> work) {
+            return CompletableFuture.completedFuture(
+                    ResponseEntity.status(201).header("Location", "/receipts/1").body(List.of(work.get())));
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id")
+        public void listen(Object message, @Header byte[] id, @Header long offset, Runnable work) {
+            work.run();
+        }
+    }
+
+    @BeforeEach
+    void createTable() {
+        jdbc.execute("create table if not exists payments (request varchar(40), run integer)");
+    }
+
+    private Receipt book() {
+        int run = runs.incrementAndGet();
+        work.local(() -> jdbc.update("insert into payments values (?, ?)", key, run));
+        return new Receipt(run, OffsetDateTime.parse("2026-01-01T10:00:00+05:30"));
+    }
+
+    private void assertBooked(Integer... expected) {
+        await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        jdbc.queryForList("select run from payments where request = ?", Integer.class, key))
+                .containsExactlyInAnyOrder(expected));
+    }
+
+    private Receipt pay() {
+        return payments.pay(request, this::book);
+    }
+
+    private <T> T onAnotherThread(Supplier<T> call) {
+        return CompletableFuture.supplyAsync(call, task -> Thread.ofPlatform()
+                        .inheritInheritableThreadLocals(false)
+                        .start(task))
+                .join();
+    }
+
+    @Test
+    void concurrentCallsRunOnceAndReturnOneResult() throws Exception {
+        List<Future<Receipt>> calls = threads.invokeAll(Collections.<Callable<Receipt>>nCopies(24, this::pay));
+
+        for (Future<Receipt> call : calls) {
+            assertThat(call.get()).isEqualTo(pay());
+        }
+        assertThat(runs).hasValue(1);
+        assertBooked(1);
+    }
+
+    @Test
+    void concurrentCallsTakeTurnsAfterAborts() throws Exception {
+        Callable<Receipt> call = () -> payments.pay(request, () -> {
+            Receipt receipt = book();
+            if (receipt.run() < 4) {
+                throw new IllegalStateException("declined");
+            }
+            return receipt;
+        });
+
+        assertThat(threads.invokeAll(Collections.nCopies(12, call)))
+                .filteredOn(each -> each.state() == Future.State.FAILED)
+                .hasSize(3);
+        assertBooked(4);
+    }
+
+    @Test
+    void blindRetriesCommitOnce() {
+        concordat.abortNextCommit();
+        assertThatThrownBy(this::pay).isInstanceOf(GlobalTransactionAbortedException.class);
+        concordat.loseNextCommitRequest();
+        assertThatThrownBy(this::pay).isInstanceOf(UnknownOutcomeException.class);
+        concordat.loseNextCommitResponse();
+        assertThatThrownBy(this::pay).isInstanceOf(UnknownOutcomeException.class);
+
+        assertThat(pay().run()).isEqualTo(3);
+        assertBooked(3);
+    }
+
+    @Test
+    void keyIsFreeAfterALateAbortWithoutWaitingForItsTimeout() {
+        concordat.holdPhaseTwo();
+        concordat.loseNextCommitRequest();
+        assertThatThrownBy(() -> template.execute(once.withTimeout(Duration.ofMinutes(5)), tx -> book()))
+                .isInstanceOf(UnknownOutcomeException.class);
+        concordat.releasePhaseTwo();
+
+        assertThat(template.execute(once, tx -> book()).run()).isEqualTo(2);
+        assertBooked(2);
+    }
+
+    @Test
+    void repeatWaitsForAPreparedKeyEvenAfterItsClaimHasExpired() {
+        concordat.holdPhaseTwo();
+        Receipt first = template.execute(once.withAwaitCompletion(Duration.ZERO), tx -> {
+            expireClaim();
+            return book();
+        });
+        concordat.forgetIdempotencyKeys();
+
+        assertThatThrownBy(() -> template.execute(once.withTimeout(Duration.ofMillis(100)), tx -> book()))
+                .isInstanceOf(IdempotencyKeyInUseException.class);
+        concordat.releasePhaseTwo();
+        assertThat(template.<Receipt, RuntimeException>execute(once, tx -> book()))
+                .isEqualTo(first);
+        assertBooked(1);
+    }
+
+    private void expireClaim() {
+        assertThat(onAnotherThread(() ->
+                        jdbc.update("update concordat_idempotency set timeout_ms = 0 where idempotency_key = ?", key)))
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void overtakenCallReturnsTheResultThatCommitted(boolean fails) {
+        Receipt result = payments.pay(request, () -> {
+            Receipt own = book();
+            expireClaim();
+            onAnotherThread(this::pay);
+            if (fails) {
+                throw new IllegalStateException("already paid");
+            }
+            return own;
+        });
+
+        assertThat(result.run()).isEqualTo(2);
+        assertBooked(2);
+    }
+
+    @Test
+    void rejectsOtherArguments() {
+        pay();
+
+        assertThatThrownBy(() -> payments.pay(new Request(key, 11), this::book))
+                .isInstanceOf(IdempotencyKeyReusedException.class);
+        assertBooked(1);
+    }
+
+    @Test
+    void eachMethodHasItsOwnKeysAlsoInAConversation() {
+        pay();
+
+        assertThat(payments.converse(request, this::book)).isEqualTo(payments.converse(request, this::book));
+        assertBooked(1, 2);
+    }
+
+    @Test
+    void rejectsUnusableKeys() {
+        for (String id : Arrays.asList(null, "", " ", "x".repeat(256))) {
+            assertThatThrownBy(() -> payments.pay(new Request(id, 1), this::book))
+                    .isInstanceOf(InvalidIdempotencyKeyException.class);
+        }
+        assertThatThrownBy(() -> payments.untyped(new Request(null, 1), this::book))
+                .isInstanceOf(InvalidIdempotencyKeyException.class);
+        assertThat(runs).hasValue(0);
+    }
+
+    @Test
+    void comparesKeysExactly() {
+        for (String id : List.of("a", "A", "a ", "a\0", "a?", "\uD83D\uDE00", "ä".repeat(255))) {
+            assertThat(payments.pay(new Request(id, 1), this::book))
+                    .isEqualTo(payments.pay(new Request(id, 1), this::book));
+        }
+        assertThat(runs).hasValue(7);
+    }
+
+    @Test
+    void unstorableResultAbortsDespiteNoRollbackFor() {
+        assertThatThrownBy(() -> payments.untyped(request, this::book))
+                .isInstanceOf(GlobalTransactionAbortedException.class)
+                .satisfies(thrown ->
+                        assertThat(thrown.getSuppressed()).hasExactlyElementsOfTypes(UnstorableResultException.class));
+        assertThatThrownBy(() -> template.execute(once, tx -> List.of(book(), "mixed")))
+                .isInstanceOf(UnstorableResultException.class);
+        assertThatThrownBy(() -> template.execute(once, tx -> "x".repeat(1 << 20)))
+                .isInstanceOf(UnstorableResultException.class);
+        assertBooked();
+    }
+
+    @Test
+    void exceptionThatCommitsUsesUpTheKey() {
+        assertThatThrownBy(() -> template.execute(once, tx -> {
+                    throw new IOException("after " + book());
+                }))
+                .isInstanceOf(IOException.class);
+
+        assertThatThrownBy(() -> template.execute(once, tx -> book()))
+                .isInstanceOf(ResultUnavailableException.class)
+                .hasMessageContaining("IOException");
+        assertBooked(1);
+    }
+
+    @Test
+    void replaysFuturesAndResponses() {
+        assertThat(payments.respond(key, this::book).join())
+                .isEqualTo(payments.respond(key, this::book).join());
+        assertBooked(1);
+    }
+
+    @Test
+    void templateReplaysResultsWithoutADeclaredType() {
+        for (Object value : List.of(
+                7L,
+                "\0ä",
+                "x".repeat((1 << 20) - 2),
+                new BigDecimal("1.10"),
+                Prepare.DEFAULT,
+                new int[] {1},
+                List.of(),
+                Optional.of(request),
+                new TreeMap<>(Map.of(1L, Set.of(request))),
+                Map.of("a", 1, "b", "c"),
+                ResponseEntity.ok(request))) {
+            GlobalTransactionOptions options = once.withName("result " + runs.incrementAndGet());
+            template.execute(options, tx -> value);
+
+            assertThat(template.<Object, RuntimeException>execute(options, tx -> "ran again"))
+                    .isEqualTo(value);
+        }
+    }
+
+    @Test
+    void listenersCompareOnlyThePayload() {
+        byte[] id = key.getBytes(StandardCharsets.UTF_8);
+        payments.listen(new ConsumerRecord<>("topic", 0, 1, "k", "paid"), id, 1, this::book);
+        payments.listen(new ConsumerRecord<>("topic", 0, 2, "k", "paid"), id.clone(), 2, this::book);
+        payments.listen(new GenericMessage<>("paid"), id, 3, this::book);
+
+        assertThatThrownBy(() -> payments.listen(new GenericMessage<>("other"), id, 4, this::book))
+                .isInstanceOf(IdempotencyKeyReusedException.class);
+        assertBooked(1);
+    }
+
+    @Test
+    void rejectsAKeyWithoutItsOwnWritingTransaction() {
+        assertThatThrownBy(() -> work.global(this::pay)).hasMessageContaining("would join an existing one");
+        assertThatThrownBy(() -> template.execute(once.withPropagation(Propagation.SUPPORTS), tx -> book()))
+                .hasMessageContaining("SUPPORTS");
+        assertThatThrownBy(() -> template.execute(once.withSnapshot("shop"), tx -> book()))
+                .hasMessageContaining("idempotency key");
+        assertThat(runs).hasValue(0);
+    }
+
+    @Test
+    void requiresNewKeepsItsKeyWhenTheOuterTransactionAborts() {
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> work.both(() -> {
+                        template.execute(once.withPropagation(Propagation.REQUIRES_NEW), tx -> book());
+                        throw new IllegalStateException("outer");
+                    }))
+                    .hasMessage("outer");
+        }
+        assertBooked(1);
+    }
+
+    @Test
+    void needsOneConnectionAtATimeAndFlushesNothingUnderOpenInView(@Autowired EntityManagerFactory factory)
+            throws Exception {
+        // More requests than the pool has connections.
+        int requests = 12;
+        CyclicBarrier allRunning = new CyclicBarrier(requests);
+        Callable<Integer> call = () -> {
+            try (EntityManager entities = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(entities));
+                entities.find(Counter.class, key);
+                entities.persist(new Counter());
+                return template.execute(
+                        once.withName("request " + runs.incrementAndGet()),
+                        tx -> allRunning.await(1, TimeUnit.MINUTES));
+            } finally {
+                TransactionSynchronizationManager.unbindResource(factory);
+            }
+        };
+
+        for (Future<Integer> each : threads.invokeAll(Collections.nCopies(requests, call))) {
+            each.get();
+        }
+        assertThat(jdbc.queryForList("select name from counter")).isEmpty();
+    }
+
+    @Test
+    void purgesOnlyKeysBeyondTheRetention(@Autowired ConfigurableListableBeanFactory beans) {
+        pay();
+        template.execute(once, tx -> book());
+        jdbc.update(
+                "update concordat_idempotency set created_at = created_at - interval '6' day where idempotency_key = ?",
+                key);
+        jdbc.update(
+                "update concordat_idempotency set created_at = created_at - interval '2' day where idempotency_key = ? and operation <> ''",
+                key);
+        KeyDatabase restarted =
+                new KeyDatabase(beans, new ParticipantName("shop"), beans.getBean(IdempotencyProperties.class), false);
+        try {
+            restarted.afterSingletonsInstantiated();
+            await().atMost(Duration.ofMinutes(1)).until(() -> pay().run() == 3);
+        } finally {
+            restarted.destroy();
+        }
+        assertThat(template.execute(once, tx -> book()).run()).isEqualTo(2);
+
+        concordat.forgetIdempotencyKeys();
+        assertThat(pay().run()).isEqualTo(4);
+    }
+}

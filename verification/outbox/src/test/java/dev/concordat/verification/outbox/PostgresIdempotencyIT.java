@@ -1,0 +1,16 @@
+package dev.concordat.verification.outbox;
+
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+class PostgresIdempotencyIT extends IdempotencyCases {
+
+    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+
+    @DynamicPropertySource
+    static void database(DynamicPropertyRegistry registry) {
+        Shop.use(DATABASE, registry);
+    }
+}
