@@ -1,0 +1,302 @@
+package dev.concordat.verification.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.test.internal.coordinator.Faults;
+import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
+import dev.concordat.verification.outbox.KeyedService.Fault;
+import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.PostgresServer;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
+import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/**
+ * Runs seeded plans against {@link KeyedService}: clients repeat each request blindly, commits get lost, and the sender and
+ * the consumer are killed. Each request and each message must take effect exactly once in both databases.
+ */
+@Tag("long")
+class BlindRetriesIT {
+
+    static final int KILLED = 137;
+
+    private static final int FIRST = Integer.getInteger("retries.first", 1);
+    private static final int PLANS = Integer.getInteger("retries.plans", 12);
+    private static final int KILLS = Integer.getInteger("retries.kills", 2);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final List<String> KINDS = List.of("request", "message");
+
+    private final String topic = Kafka.newTopic();
+    private final String jmsUrl = "tcp://127.0.0.1:" + Ports.free();
+    private final AtomicInteger kills = new AtomicInteger();
+
+    @AutoClose
+    private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
+
+    @AutoClose("stop")
+    private final EmbeddedActiveMQ artemis = new EmbeddedActiveMQ();
+
+    @AutoClose("shutdownNow")
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @AutoClose("shutdownNow")
+    private final ExecutorService clients = Executors.newFixedThreadPool(4);
+
+    @AutoClose
+    private final Instance sender =
+            new Instance("sender", PostgresServer.shared().createDatabase());
+
+    @AutoClose
+    private final Instance consumer =
+            new Instance("consumer", MySqlServer.shared().createDatabase());
+
+    @AutoClose
+    private final @Nullable Rabbit rabbit = Boolean.getBoolean("test.rabbitmq") ? new Rabbit() : null;
+
+    @TempDir
+    private Path faults;
+
+    @Test
+    void everyRequestAndMessageTakesEffectOnce() throws Exception {
+        System.out.printf(
+                "Replay with -Dit.test=BlindRetriesIT -Dretries.first=%d -Dretries.plans=%d -Dretries.kills=%d%n",
+                FIRST, PLANS, KILLS);
+        artemis.setConfiguration(new ConfigurationImpl()
+                        .setPersistenceEnabled(false)
+                        .setSecurityEnabled(false)
+                        .setJMXManagementEnabled(false)
+                        .setMaxDiskUsage(-1)
+                        .addAddressSetting(
+                                "#",
+                                new AddressSettings().setMaxDeliveryAttempts(-1).setRedeliveryDelay(500))
+                        .addAcceptorConfiguration("tcp", jmsUrl))
+                .start();
+        for (int kill = 0; kill < KILLS; kill++) {
+            Fault fault = kill % 6 < 4 ? Fault.KILL_IN_PHASE_TWO : Fault.KILL_IN_WORK;
+            Files.createFile(fault.file(faults, KINDS.get(kill % 2), Integer.toString(FIRST + kill * PLANS / KILLS)));
+        }
+
+        List<String> expected = new ArrayList<>();
+        for (Future<Set<String>> responses : IntStream.range(FIRST, FIRST + PLANS)
+                .mapToObj(seed -> clients.submit(() -> run(seed)))
+                .toList()) {
+            assertThat(responses.get()).as("the responses to one request").hasSize(1);
+            expected.addAll(responses.get());
+        }
+        eventually(
+                () -> sender.jdbc.queryForList("select 1 from concordat_outbox").isEmpty());
+        publishKafkaRecordsAgain();
+        expected.add(request("last", "kafka"));
+        eventually(() -> Stream.of(sender, consumer)
+                        .allMatch(service -> service.jdbc
+                                        .queryForList("select distinct kind, plan from effects")
+                                        .size()
+                                == 2 * expected.size())
+                && artemis.getActiveMQServer().getTotalMessageCount() == 0
+                && sender.jdbc
+                        .queryForList("select 1 from pg_prepared_xacts where database = current_database()")
+                        .isEmpty());
+
+        for (Instance service : List.of(sender, consumer)) {
+            assertThat(service.effects("request")).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(service.effects("message"))
+                    .hasSameSizeAs(expected)
+                    .containsExactlyInAnyOrderElementsOf(sender.effects("message"));
+        }
+        System.out.printf(
+                "%d plans, %d kills, %d transactions%n",
+                PLANS, kills.get(), coordinator.transactions().views().size());
+        // A kill can preempt another one.
+        assertThat(kills).hasValueBetween(Math.min(1, KILLS), KILLS);
+    }
+
+    /** Returns the distinct responses. */
+    private Set<String> run(int seed) throws IOException {
+        SplittableRandom random = new SplittableRandom(seed);
+        String plan = Integer.toString(seed);
+        String broker =
+                List.of("kafka", "jms", rabbit == null ? "kafka" : "rabbit").get(random.nextInt(3));
+        if (random.nextInt(8) == 0) {
+            Files.createFile(Fault.THROW.file(faults, KINDS.get(random.nextInt(2)), plan));
+        }
+        if (random.nextInt(4) == 0) {
+            coordinator
+                    .faults()
+                    .add(List.of(Faults.Commit.values()).get(random.nextInt(Faults.Commit.values().length)));
+        }
+        List<CompletableFuture<String>> concurrent = Stream.generate(
+                        () -> CompletableFuture.supplyAsync(() -> request(plan, broker), Thread::startVirtualThread))
+                .limit(random.nextInt(1, 4))
+                .toList();
+        Set<String> responses = new HashSet<>();
+        concurrent.forEach(response -> responses.add(response.join()));
+        responses.add(request(plan, broker));
+        return responses;
+    }
+
+    /** Retries after any failure, and returns the plan with the transaction that committed it. */
+    private String request(String plan, String broker) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(sender.url() + "/orders/" + plan + "/" + broker))
+                .timeout(LIMIT)
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        AtomicReference<String> body = new AtomicReference<>("");
+        eventually(() -> {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            body.set(response.body());
+            return response.statusCode() == 200;
+        });
+        return plan + " " + body.get();
+    }
+
+    /** As a relay does that was killed before it could delete its rows. */
+    private void publishKafkaRecordsAgain() {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", Kafka.BROKER.getBrokersAsString()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            assertThat(Kafka.records(topic)).isNotEmpty().allSatisfy(record -> producer.send(
+                            new ProducerRecord<>(topic, 0, record.key(), record.value(), record.headers()))
+                    .get());
+        }
+    }
+
+    private void eventually(Callable<Boolean> condition) {
+        await().pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(300))
+                .atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    sender.ensureStarted(consumer);
+                    consumer.ensureStarted(sender);
+                    return sender.isListening() && consumer.isListening() && condition.call();
+                });
+    }
+
+    private final class Instance implements AutoCloseable {
+        private final String name;
+        private final Database database;
+        private final JdbcTemplate jdbc;
+        private final int port = Ports.free();
+        private @Nullable Process process;
+        private boolean closed;
+
+        Instance(String name, Database database) {
+            this.name = name;
+            this.database = database;
+            jdbc = new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
+            jdbc.execute("create table effects (kind varchar(10), plan varchar(10), transaction_id varchar(26))");
+        }
+
+        String url() {
+            return "http://127.0.0.1:" + port;
+        }
+
+        boolean isListening() throws IOException {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                return socket.isConnected();
+            }
+        }
+
+        List<String> effects(String kind) {
+            return jdbc.query(
+                    "select plan, transaction_id from effects where kind = ?",
+                    (row, number) -> row.getString(1) + " " + row.getString(2),
+                    kind);
+        }
+
+        synchronized void ensureStarted(Instance peer) throws IOException {
+            assertThat(closed).isFalse();
+            if (process != null && process.isAlive()) {
+                return;
+            }
+            File log = new File("target/retries-" + name + ".log");
+            if (process != null) {
+                assertThat(process.exitValue()).as("see %s", log).isEqualTo(KILLED);
+                kills.incrementAndGet();
+            }
+            process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            KeyedService.class.getName(),
+                            "--spring.application.name=" + name,
+                            "--spring.profiles.active=" + name,
+                            "--spring.autoconfigure.exclude=" + Shop.JPA,
+                            "--spring.datasource.url=" + database.url(),
+                            "--spring.datasource.username=" + database.user(),
+                            "--spring.datasource.password=" + database.password(),
+                            "--spring.kafka.bootstrap-servers=" + Kafka.BROKER.getBrokersAsString(),
+                            "--spring.kafka.template.default-topic=" + topic,
+                            "--spring.artemis.broker-url=" + jmsUrl,
+                            "--spring.rabbitmq.addresses=127.0.0.1:"
+                                    + (rabbit == null ? ClosedPort.NUMBER : rabbit.port),
+                            "--rabbit=" + (rabbit != null),
+                            "--server.address=127.0.0.1",
+                            "--server.port=" + port,
+                            "--peer=" + peer.url(),
+                            "--faults=" + faults,
+                            "--concordat.propagation.hosts=127.0.0.1",
+                            "--concordat.timeout=8s",
+                            "--concordat.coordinator.urls=" + coordinator.url())
+                    .redirectErrorStream(true)
+                    .redirectOutput(
+                            process == null ? ProcessBuilder.Redirect.to(log) : ProcessBuilder.Redirect.appendTo(log))
+                    .start();
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+            if (process != null) {
+                process.destroyForcibly();
+            }
+        }
+    }
+}
