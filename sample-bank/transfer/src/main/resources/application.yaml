@@ -26,7 +26,7 @@ spring:
     hikari:
       maximum-pool-size: 20
       connection-timeout: 3000
-      # An idempotency key's row is locked until its transfer's outcome is known, so calls limit their wait for locks.
+      # A prepared row is locked until its transfer's outcome is known, so calls limit their wait for locks.
       connection-init-sql: set lock_timeout = '1s'
   flyway:
     locations: classpath:db/transfer
@@ -43,6 +43,11 @@ management:
         enabled: true
 concordat:
   timeout: ${transfer.timeout:10s}
+  # Stores a rejection under its Idempotency-Key without the coordinators. Transfers always use two phases.
+  one-phase-commit: true
+  idempotency:
+    max-wait: 1s
+    retention: "off"
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:

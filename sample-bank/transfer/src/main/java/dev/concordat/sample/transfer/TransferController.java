@@ -2,9 +2,14 @@ package dev.concordat.sample.transfer;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.IdempotencyKeyInUseException;
+import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.sample.Problem;
 import dev.concordat.sample.ProblemException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -19,13 +24,20 @@ class TransferController {
     private static final int MAX_KEY_LENGTH = 255;
 
     private final Transfers transfers;
-    private final IdempotencyKeys keys;
+    private final GlobalTransactionTemplate transactions;
+    private final LegacyKeys legacyKeys;
     private final Banks banks;
     private final TransferResponses responses;
 
-    TransferController(Transfers transfers, IdempotencyKeys keys, Banks banks, TransferResponses responses) {
+    TransferController(
+            Transfers transfers,
+            GlobalTransactionTemplate transactions,
+            LegacyKeys legacyKeys,
+            Banks banks,
+            TransferResponses responses) {
         this.transfers = transfers;
-        this.keys = keys;
+        this.transactions = transactions;
+        this.legacyKeys = legacyKeys;
         this.banks = banks;
         this.responses = responses;
     }
@@ -34,7 +46,7 @@ class TransferController {
     ResponseEntity<String> transfer(
             @RequestBody TransferRequest request,
             @RequestHeader(name = "Idempotency-Key", required = false) @Nullable String key) {
-        return (key == null ? execute(request, null) : executeOnce(request, key)).toEntity();
+        return (key == null ? respond(() -> execute(request)) : executeOnce(request, key)).toEntity();
     }
 
     private TransferResponse executeOnce(TransferRequest request, String key) {
@@ -42,25 +54,31 @@ class TransferController {
             throw new ProblemException(
                     Problem.invalidRequest("An Idempotency-Key has 1 to " + MAX_KEY_LENGTH + " characters."));
         }
-        return switch (keys.claim(key, request.canonical())) {
-            case Claim.Owned claim -> executeAndStore(request, claim);
-            case Claim.Completed completed -> completed.response();
-            case Claim.Busy busy -> responses.refused(Problems.requestInProgress());
-            case Claim.Reused reused -> responses.refused(Problems.keyReused());
-        };
-    }
-
-    private TransferResponse executeAndStore(TransferRequest request, Claim.Owned claim) {
-        TransferResponse response = execute(request, claim);
-        if (response.isRefusal() && response.isFinal()) {
-            keys.storeResponse(claim, response);
-        }
-        return response;
-    }
-
-    private TransferResponse execute(TransferRequest request, Claim.@Nullable Owned claim) {
+        var once = GlobalTransactionOptions.DEFAULTS.withName("transfer").withIdempotencyKey(key, request.canonical());
         try {
-            return transfers.transfer(TransferOrder.of(request, banks.names()), claim);
+            return legacyKeys.find(key, request).orElseGet(() -> executeAndStore(request, once));
+        } catch (IdempotencyKeyInUseException e) {
+            return responses.refused(Problems.requestInProgress());
+        } catch (IdempotencyKeyReusedException e) {
+            return responses.refused(Problems.keyReused());
+        }
+    }
+
+    private TransferResponse executeAndStore(TransferRequest request, GlobalTransactionOptions once) {
+        TransferResponse response = respond(() -> transactions.execute(once, transaction -> execute(request)));
+        // An abort frees the key. This API repeats rejections too, so a second transaction stores them.
+        return response.isRefusal() && response.isFinal()
+                ? transactions.execute(once, transaction -> response)
+                : response;
+    }
+
+    private TransferResponse execute(TransferRequest request) {
+        return transfers.transfer(TransferOrder.of(request, banks.names()));
+    }
+
+    private TransferResponse respond(Supplier<TransferResponse> work) {
+        try {
+            return work.get();
         } catch (ProblemException e) {
             return responses.refused(e.problem());
         } catch (GlobalTransactionAbortedException e) {

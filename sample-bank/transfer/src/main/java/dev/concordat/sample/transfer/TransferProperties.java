@@ -13,13 +13,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param banks base URL of each bank by its name
  * @param timeout longest duration of a transfer or an audit until its decision; also sets {@code concordat.timeout}
- * @param lease how long an idempotency key stays with an attempt that stores no response; longer than the timeout
  */
 @ConfigurationProperties("transfer")
 record TransferProperties(
-        Map<String, URI> banks,
-        @DefaultValue("10s") Duration timeout,
-        @DefaultValue("12s") Duration lease) {
+        Map<String, URI> banks, @DefaultValue("10s") Duration timeout) {
 
     TransferProperties {
         banks = Collections.unmodifiableSortedMap(new TreeMap<>(banks));

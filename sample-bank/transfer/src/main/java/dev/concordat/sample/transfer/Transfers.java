@@ -4,7 +4,6 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.sample.ProblemException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
 /** Executes transfers: the debit, the credit and this service's record form one global transaction. Thread-safe. */
@@ -36,12 +35,10 @@ class Transfers {
     /**
      * Moves the money atomically.
      *
-     * @param claim the claim under which the response is committed together with the money; absent if the client sent
-     *     no key
      * @throws ProblemException if the order is rejected, which aborts the transaction
      */
     @GlobalTransactional(name = "transfer")
-    public TransferResponse transfer(TransferOrder order, Claim.@Nullable Owned claim) {
+    public TransferResponse transfer(TransferOrder order) {
         String transaction =
                 GlobalTransactionContext.current().orElseThrow().id().value();
         try {
@@ -50,9 +47,8 @@ class Transfers {
             order.entries().forEach(entry -> bankGateway.postEntry(entry.getKey(), entry.getValue()));
             Transfer transfer = Transfer.of(transaction, order, fee, events.isPresent());
             events.ifPresent(queue -> queue.publish(transfer));
-            TransferResponse response = responses.committed(transaction);
-            records.write(transfer, claim, response);
-            return response;
+            records.write(transfer);
+            return responses.committed(transaction);
         } catch (ProblemException e) {
             throw new ProblemException(e.problem().withTransaction(transaction));
         }

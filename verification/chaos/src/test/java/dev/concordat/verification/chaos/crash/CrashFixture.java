@@ -112,7 +112,7 @@ final class CrashFixture implements AutoCloseable {
             }
             extra.put(node, arguments);
         }
-        extra.put("transfer", List.of("--transfer.timeout=PT5S", "--transfer.lease=PT6S"));
+        extra.put("transfer", List.of("--transfer.timeout=PT5S"));
         extra.put(
                 "bank-b",
                 List.of("--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + databaseProxy.port() + "/bank_b"));
