@@ -63,6 +63,17 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For SoleWriterService, which the crash matrix starts from the test class path. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Injects the crash points into the processes of the crash matrix. -->
     <dependency>
       <groupId>org.jboss.byteman</groupId>

@@ -151,6 +151,10 @@ enum CrashPoint {
 
     /** Returns the Byteman rule for this point. */
     String rule() {
+        return rule(name(), place, location, seen, part);
+    }
+
+    static String rule(String name, String place, String location, String seen, String part) {
         return """
                 RULE %s
                 %s
@@ -159,7 +163,7 @@ enum CrashPoint {
                 IF reached("%s", %s, "%s")
                 DO throw new java.lang.IllegalStateException("crash point %s")
                 ENDRULE
-                """.formatted(name(), place, location, name(), seen, part, name());
+                """.formatted(name, place, location, name, seen, part, name);
     }
 
     /** The classes and methods of the points, in Byteman syntax. */
