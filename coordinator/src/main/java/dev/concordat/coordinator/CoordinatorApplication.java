@@ -28,7 +28,20 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.web"
         },
         // Nothing here uses Bean Validation, and the validator is the slowest bean to create.
-        exclude = ValidationAutoConfiguration.class)
+        exclude = ValidationAutoConfiguration.class,
+        // Nor does anything use Spring Boot's HTTP clients or scheduler.
+        excludeName = {
+            "org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration",
+            "org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration",
+            "org.springframework.boot.http.client.autoconfigure.imperative.ImperativeHttpClientAutoConfiguration",
+            "org.springframework.boot.http.client.autoconfigure.metrics.HttpClientMetricsAutoConfiguration",
+            "org.springframework.boot.http.client.autoconfigure.service.HttpServiceClientPropertiesAutoConfiguration",
+            "org.springframework.boot.micrometer.observation.autoconfigure.ScheduledTasksObservationAutoConfiguration",
+            "org.springframework.boot.restclient.autoconfigure.RestClientAutoConfiguration",
+            "org.springframework.boot.restclient.autoconfigure.RestClientObservationAutoConfiguration",
+            "org.springframework.boot.restclient.autoconfigure.RestTemplateAutoConfiguration",
+            "org.springframework.boot.restclient.autoconfigure.RestTemplateObservationAutoConfiguration"
+        })
 public class CoordinatorApplication {
 
     private static final int EXIT_START_FAILED = 1;
@@ -52,6 +65,7 @@ public class CoordinatorApplication {
             System.err.println(errorMessage(nonOptions));
             System.exit(EXIT_START_FAILED);
         }
+        CompilerDirectives.install();
         // Spring Boot's background preinitializer would create objects that are not needed.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         ensureTwoCarrierThreads();
