@@ -4,6 +4,7 @@ import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.ClientConnection;
+import dev.concordat.coordinator.web.LongPolls;
 import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollRequest;
@@ -22,9 +23,11 @@ import org.springframework.web.bind.annotation.RestController;
 final class PollController {
 
     private final Polls polls;
+    private final LongPolls longPolls;
 
-    PollController(Polls polls) {
+    PollController(Polls polls, LongPolls longPolls) {
         this.polls = polls;
+        this.longPolls = longPolls;
     }
 
     @PostMapping(PollRequest.PATH)
@@ -37,9 +40,12 @@ final class PollController {
     @ApiResponse(responseCode = "200", description = "the next order, if there is one")
     PollResponse poll(@RequestBody PollRequest request, HttpServletRequest http) {
         Requesters.participant(http, new ParticipantName(request.participant()));
-        return polls.poll(
-                request,
-                CutOrder.CONSENT.equals(http.getHeader(CutOrder.CONSENT_HEADER)),
-                () -> ClientConnection.isClosed(http));
+        boolean consents = CutOrder.CONSENT.equals(http.getHeader(CutOrder.CONSENT_HEADER));
+        // A poll beyond the limit does not wait, and its rejection has to reach the metrics and the throttling.
+        boolean waits = request.timeout() != null && !polls.isFull();
+        if (waits && longPolls.tryDefer(isClosed -> polls.poll(request, consents, isClosed))) {
+            return new PollResponse(null);
+        }
+        return polls.poll(request, consents, () -> ClientConnection.isClosed(http));
     }
 }

@@ -17,8 +17,11 @@ import java.util.function.Supplier;
  */
 public final class LockRequestLimiter {
 
-    /** An open request or poll holds this much, mostly in Tomcat's buffers. */
+    /** An open request holds this much, mostly in Tomcat's buffers. */
     private static final long BYTES_PER_REQUEST = 128 * 1024;
+
+    /** How many open polls take the space of one request, with the buffers of TLS. */
+    private static final int POLLS_PER_REQUEST = 2;
 
     private static final long IDLE_HEAP_BYTES = 64 * 1024 * 1024;
 
@@ -54,7 +57,7 @@ public final class LockRequestLimiter {
      * @throws OverloadedException if it would have to wait and the node is at its capacity, or if the reserve is used too
      */
     Reply execute(LockOperation.Acquire request, Function<LockOperation.Acquire, Reply> acquisition) {
-        long limit = Math.max(RESERVE, capacity - openPolls.getAsInt());
+        long limit = Math.max(RESERVE, capacity - openPolls.getAsInt() / POLLS_PER_REQUEST);
         int position = openRequests.incrementAndGet();
         try {
             if (position <= limit) {

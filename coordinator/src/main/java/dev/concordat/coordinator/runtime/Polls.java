@@ -20,4 +20,7 @@ public interface Polls {
 
     /** Returns the number of polls that are open at this node. */
     int openCount();
+
+    /** Whether this node has reached its limit of open polls. */
+    boolean isFull();
 }

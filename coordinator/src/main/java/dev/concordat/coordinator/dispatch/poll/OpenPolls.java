@@ -22,8 +22,8 @@ final class OpenPolls implements Polls {
     /** A third of Tomcat's connections, so that polls cannot lock out commits. */
     private static final int MAX_OPEN = 4_096;
 
-    /** An open request holds about 120 KB, mostly Tomcat's buffers; this keeps polls within 30 % of the heap. */
-    private static final long HEAP_PER_POLL = 400 * 1024;
+    /** An open poll holds about 12 KB, and up to 60 KB with TLS; this keeps polls within 30 % of the heap. */
+    private static final long HEAP_PER_POLL = 200 * 1024;
 
     /** A poll beyond the limit still reports its results and takes an order that is already waiting. */
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
@@ -78,6 +78,11 @@ final class OpenPolls implements Polls {
     @Override
     public int openCount() {
         return open.size();
+    }
+
+    @Override
+    public boolean isFull() {
+        return open.size() >= limit;
     }
 
     private static UnavailableException stoppingException() {

@@ -54,13 +54,15 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
 
     @Override
     public void setAdapter(Adapter adapter) {
-        super.setAdapter(new KeepAliveAdapter(adapter, throttling));
+        super.setAdapter(new KeepAliveAdapter(adapter, throttling, this));
     }
 
-    private record KeepAliveAdapter(Adapter adapter, ThrottlingHandler throttling) implements Adapter {
+    private record KeepAliveAdapter(Adapter adapter, ThrottlingHandler throttling, KeepAliveProtocol protocol)
+            implements Adapter {
 
         @Override
         public void service(Request request, Response response) throws Exception {
+            DeferredResponse.onRequestStart(response, protocol.getServer());
             throttling.onRequestStart();
             adapter.service(request, response);
             String seconds = response.getMimeHeaders().getHeader(HttpHeaders.RETRY_AFTER);

@@ -8,6 +8,7 @@ import org.apache.coyote.Request;
 import org.apache.tomcat.util.net.AbstractEndpoint;
 import org.apache.tomcat.util.net.ApplicationBufferHandler;
 import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.http.HttpHeaders;
@@ -69,6 +70,13 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
     /** A connection's events are processed one at a time, so nothing is read from it while this method sleeps. */
     @Override
     public SocketState process(SocketWrapperBase<NioChannel> connection, SocketEvent event) {
+        // A deferred response holds no request buffers, so it waits without a permit.
+        return connection instanceof NioSocketWrapper socket
+                ? DeferredResponse.process(socket, () -> processThrottled(connection, event))
+                : processThrottled(connection, event);
+    }
+
+    private SocketState processThrottled(SocketWrapperBase<NioChannel> connection, SocketEvent event) {
         if (event == SocketEvent.OPEN_READ) {
             long now = System.nanoTime();
             Long notBefore = readableAt.get(connection);

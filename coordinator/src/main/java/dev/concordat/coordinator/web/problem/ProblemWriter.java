@@ -56,16 +56,28 @@ public final class ProblemWriter {
     static void send(ProblemException problem, byte[] body, HttpServletResponse response) throws IOException {
         response.resetBuffer();
         response.setStatus(problem.problem().status());
-        response.setContentType(MediaType.APPLICATION_PROBLEM_JSON_VALUE);
-        if (problem.problem().hasRetryAfter()) {
-            response.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(retryAfterSeconds(problem.problem())));
-        }
-        if (problem.problem() == Problem.UNAUTHENTICATED) {
-            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"concordat\"");
-        }
+        headers(problem).forEach(response::setHeader);
         // Do not flush or set the length. The container sets it, and until then the connection can be marked to stay
         // open.
         response.getOutputStream().write(body);
+    }
+
+    /** Returns the response headers of a problem. */
+    public static Map<String, String> headers(ProblemException problem) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_PROBLEM_JSON_VALUE);
+        if (problem.problem().hasRetryAfter()) {
+            headers.put(HttpHeaders.RETRY_AFTER, Integer.toString(retryAfterSeconds(problem.problem())));
+        }
+        if (problem.problem() == Problem.UNAUTHENTICATED) {
+            headers.put(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"concordat\"");
+        }
+        return headers;
+    }
+
+    /** Returns the JSON of a problem that concerns no transaction. */
+    public String body(ProblemException problem) {
+        return mapper.writeValueAsString(problem.view(null, link));
     }
 
     /** Returns the {@code Retry-After} seconds. Except for overload this is 1, because an election takes less. */

@@ -1,0 +1,47 @@
+package dev.concordat.coordinator.web;
+
+import dev.concordat.coordinator.web.overload.DeferredResponse;
+import dev.concordat.coordinator.web.overload.DeferredResponse.Content;
+import dev.concordat.coordinator.web.problem.ProblemAdvice;
+import dev.concordat.coordinator.web.problem.ProblemException;
+import dev.concordat.coordinator.web.problem.ProblemWriter;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends the result of a long poll, or its failure as a problem, in a {@link DeferredResponse}. */
+@Component
+public final class LongPolls {
+
+    private static final Map<String, String> JSON = Map.of(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_VALUE);
+
+    private final JsonMapper mapper;
+    private final ProblemWriter problems;
+
+    LongPolls(JsonMapper mapper, ProblemWriter problems) {
+        this.mapper = mapper;
+        this.problems = problems;
+    }
+
+    /**
+     * Runs the poll after the current request has released its buffers. The controller's own result is discarded.
+     *
+     * @param poll receives a check of whether the client has disconnected, and returns the response body
+     * @return false if the connection does not allow this, so that the caller has to run the poll
+     */
+    public boolean tryDefer(Function<BooleanSupplier, Object> poll) {
+        return DeferredResponse.tryDefer(isClosed -> {
+            try {
+                return new Content(HttpStatus.OK.value(), JSON, mapper.writeValueAsString(poll.apply(isClosed)));
+            } catch (RuntimeException failure) {
+                ProblemException problem = ProblemAdvice.problemOf(failure);
+                return new Content(problem.problem().status(), ProblemWriter.headers(problem), problems.body(problem));
+            }
+        });
+    }
+}
