@@ -24,7 +24,8 @@ import org.springframework.util.FileSystemUtils;
 /** Runs a temporary, isolated node with dummy transactions, while its JVM records the AOT cache. */
 final class TrainingRun implements AutoCloseable {
 
-    static final int TRANSACTIONS = 300;
+    private static final int ROUNDS = 150;
+    static final int TRANSACTIONS = ROUNDS * (1 + PollingWorkload.TRANSACTIONS_PER_ROUND);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 100;
@@ -113,10 +114,10 @@ final class TrainingRun implements AutoCloseable {
         String branches =
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"practice\",\"vote\":\"prepared\",\"callback\":\""
                         + address + "\"}]}";
-        for (int i = 0; i < TRANSACTIONS; i++) {
-            byte[] bits = new byte[TransactionId.RANDOM_BYTES];
-            random.nextBytes(bits);
-            TransactionId transaction = TransactionId.of(System.currentTimeMillis(), bits);
+        PollingWorkload polling = new PollingWorkload(node, this::newId);
+        for (int i = 0; i < ROUNDS; i++) {
+            polling.runRound();
+            TransactionId transaction = newId();
             node.post("v1/transactions/" + transaction + "/commit", "status", branches);
             node.post(
                     "v1/outcomes",
@@ -127,6 +128,12 @@ final class TrainingRun implements AutoCloseable {
         node.get("v1/participants", "participants");
         node.get("v1/cluster", "node");
         node.probe(url, "actuator/prometheus");
+    }
+
+    private TransactionId newId() {
+        byte[] bits = new byte[TransactionId.RANDOM_BYTES];
+        random.nextBytes(bits);
+        return TransactionId.of(System.currentTimeMillis(), bits);
     }
 
     private void awaitReadiness() throws IOException, InterruptedException {

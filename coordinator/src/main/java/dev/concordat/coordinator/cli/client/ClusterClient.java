@@ -121,6 +121,18 @@ public final class ClusterClient {
                         .build())));
     }
 
+    /** Sends an idempotent JSON request with the starter's {@code Accept} header. The response may be an empty object. */
+    public CoordinatorResponse send(String method, String path, String body) {
+        return withFailover(url -> {
+            HttpResponse<byte[]> response = call(request(url, path, true)
+                    .setHeader("Accept", "application/json, application/problem+json")
+                    .header("Content-Type", "application/json")
+                    .method(method, HttpRequest.BodyPublishers.ofString(body))
+                    .build());
+            return parseResponse(url, response.statusCode(), response.body());
+        });
+    }
+
     /**
      * Downloads a response body into an existing file.
      *
