@@ -25,8 +25,8 @@ final class SmallNode implements AutoCloseable {
     private final ProcessReaper reaper;
     private final JavaProcess process;
 
-    private SmallNode(Path data, List<String> extraOptions) throws IOException {
-        UnpackedJar jar = UnpackedJar.of(Coordinators.JAR);
+    private SmallNode(Path packaged, Path data, List<String> extraOptions) throws IOException {
+        UnpackedJar jar = UnpackedJar.of(packaged);
         int port = Ports.free();
         Path scratch = Files.createTempDirectory("concordat-benchmark-");
         this.reaper = ProcessReaper.start(scratch);
@@ -49,7 +49,11 @@ final class SmallNode implements AutoCloseable {
 
     /** Starts a node with the given additional JVM options, and waits until it is ready. */
     static SmallNode start(Path data, String... options) throws IOException {
-        SmallNode node = new SmallNode(data, List.of(options));
+        return start(Coordinators.JAR, data, options);
+    }
+
+    static SmallNode start(Path jar, Path data, String... options) throws IOException {
+        SmallNode node = new SmallNode(jar, data, List.of(options));
         node.process.start();
         node.process.awaitReady();
         return node;

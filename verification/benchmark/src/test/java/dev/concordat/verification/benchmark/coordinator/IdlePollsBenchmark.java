@@ -3,6 +3,8 @@ package dev.concordat.verification.benchmark.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.PollRequest;
+import dev.concordat.verification.benchmark.CoordinatorJar;
+import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.support.Jcmd;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,17 +28,26 @@ class IdlePollsBenchmark {
     private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("benchmark.load", 20));
     private static final Pattern LIVE = Pattern.compile("Total +\\d+ +(\\d+)");
 
+    private final Report report = new Report("idle-polls");
     private final AtomicInteger failed = new AtomicInteger();
 
     @Test
     void measuresTheCostOfIdleInstances(@TempDir Path directory) throws Exception {
-        try (SmallNode node = SmallNode.start(directory, "-Xmx512m");
+        for (CoordinatorJar jar : CoordinatorJar.compared()) {
+            measure(jar, directory.resolve(jar.name()));
+        }
+    }
+
+    private void measure(CoordinatorJar jar, Path directory) throws Exception {
+        failed.set(0);
+        try (SmallNode node = SmallNode.start(jar.path(), directory, "-Xmx512m");
                 ExecutorService instances = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 IntStream.range(0, INSTANCES).forEach(i -> instances.execute(() -> renew(node, i)));
-                print("Leases alone", node);
+                long before = measureHeap(jar.name() + ", leases alone", node);
                 IntStream.range(0, INSTANCES).forEach(i -> instances.execute(() -> poll(node, i)));
-                print("Leases and polls", node);
+                long after = measureHeap(jar.name() + ", leases and polls", node);
+                report.add("%s: the polls take %d MB".formatted(jar.name(), (after - before) >> 20));
                 assertThat(failed).hasValue(0);
             } finally {
                 instances.shutdownNow();
@@ -78,7 +89,7 @@ class IdlePollsBenchmark {
         }
     }
 
-    private static void print(String description, SmallNode node) throws IOException, InterruptedException {
+    private long measureHeap(String description, SmallNode node) throws IOException, InterruptedException {
         Thread.sleep(WARM_UP);
         Duration before = node.handle().info().totalCpuDuration().orElseThrow();
         Thread.sleep(MEASURED);
@@ -88,8 +99,9 @@ class IdlePollsBenchmark {
                 .results()
                 .mapToLong(total -> Long.parseLong(total.group(1)))
                 .sum();
-        System.out.printf(
-                "%s: %.1f %% of one core, %d MB of live heap%n",
-                description, 100.0 * cpu.toMillis() / MEASURED.toMillis(), bytes >> 20);
+        report.add(String.format(
+                "%s: %.1f %% of one core, %d MB of live heap",
+                description, 100.0 * cpu.toMillis() / MEASURED.toMillis(), bytes >> 20));
+        return bytes;
     }
 }
