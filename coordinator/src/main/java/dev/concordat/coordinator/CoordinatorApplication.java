@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 
@@ -29,8 +30,9 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
         },
         // Nothing here uses Bean Validation, and the validator is the slowest bean to create.
         exclude = ValidationAutoConfiguration.class,
-        // Nor does anything use Spring Boot's HTTP clients or scheduler.
+        // Nor does anything use Spring Boot's HTTP clients, scheduler or Jackson 2.
         excludeName = {
+            "org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration",
             "org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration",
             "org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration",
             "org.springframework.boot.http.client.autoconfigure.imperative.ImperativeHttpClientAutoConfiguration",
@@ -42,6 +44,8 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "org.springframework.boot.restclient.autoconfigure.RestTemplateAutoConfiguration",
             "org.springframework.boot.restclient.autoconfigure.RestTemplateObservationAutoConfiguration"
         })
+// Spring Boot scans this package for Jackson mixins. The default would read every class of the coordinator.
+@AutoConfigurationPackage(basePackages = "dev.concordat.coordinator.config")
 public class CoordinatorApplication {
 
     private static final int EXIT_START_FAILED = 1;
