@@ -114,15 +114,18 @@ final class TrainingRun implements AutoCloseable {
         String branches =
                 "{\"branches\":[{\"branch\":\"1\",\"participant\":\"practice\",\"vote\":\"prepared\",\"callback\":\""
                         + address + "\"}]}";
-        PollingWorkload polling = new PollingWorkload(node, this::newId);
         for (int i = 0; i < ROUNDS; i++) {
-            polling.runRound();
             TransactionId transaction = newId();
             node.post("v1/transactions/" + transaction + "/commit", "status", branches);
             node.post(
                     "v1/outcomes",
                     "outcomes",
                     "{\"inquiries\":[{\"transaction\":\"" + transaction + "\",\"branch\":\"1\"}]}");
+        }
+        // Last, because a new cluster accepts polling instances only after it has raised its feature level.
+        PollingWorkload polling = new PollingWorkload(node, this::newId);
+        for (int i = 0; i < ROUNDS; i++) {
+            polling.runRound();
         }
         node.get("v1/transactions", "items");
         node.get("v1/participants", "participants");
