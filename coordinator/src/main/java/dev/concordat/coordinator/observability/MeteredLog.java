@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import jdk.jfr.FlightRecorder;
 
 /** A log decorator that times appends. */
 public final class MeteredLog implements ReplicatedLog {
@@ -45,12 +46,17 @@ public final class MeteredLog implements ReplicatedLog {
 
     private CompletableFuture<List<Reply>> timed(int size, Supplier<CompletableFuture<List<Reply>>> append) {
         long start = System.nanoTime();
-        EntryEvent event = new EntryEvent();
-        event.begin();
+        // Loading an event class initializes JFR's metadata, which slows down the start.
+        EntryEvent event = FlightRecorder.isInitialized() ? new EntryEvent() : null;
+        if (event != null) {
+            event.begin();
+        }
         CompletableFuture<List<Reply>> appended = append.get();
         var unused = appended.whenComplete((replies, failure) -> {
             (failure == null ? applied : failed).record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
-            event.end(size, failure == null);
+            if (event != null) {
+                event.end(size, failure == null);
+            }
         });
         return appended;
     }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import jdk.jfr.FlightRecorder;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -184,7 +185,10 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
-            FlushEvent.emit(index);
+            // Loading an event class initializes JFR's metadata, which slows down the start.
+            if (FlightRecorder.isInitialized()) {
+                FlushEvent.emit(index);
+            }
             Objects.requireNonNull(storage, "initialized").forceNewSegments();
             return CompletableFuture.completedFuture(null);
         } catch (IOException | RuntimeException | Error e) {

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.log.raft;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import jdk.jfr.FlightRecorder;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -96,7 +97,10 @@ final class EagerCommitAppender extends GrpcLogAppender {
             if (conveysCommitIndex || request.getEntriesCount() > 0) {
                 lastSentCommit = committed;
             }
-            MessageEvent.emit(getFollowerId(), request.getEntriesCount());
+            // Loading an event class initializes JFR's metadata, which slows down the start.
+            if (FlightRecorder.isInitialized()) {
+                MessageEvent.emit(getFollowerId(), request.getEntriesCount());
+            }
         }
         return request;
     }
