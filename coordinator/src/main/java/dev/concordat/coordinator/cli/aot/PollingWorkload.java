@@ -30,7 +30,8 @@ final class PollingWorkload {
 
     void runRound() {
         bodyOf(node.send("PUT", "v1/participants/polling/instances/i", "{\"channel\":\"i\"}"));
-        bodyOf(node.send("POST", "v1/transactions/" + ids.get() + "/commit", "{" + BRANCHES + "}"));
+        bodyOf(node.send(
+                "POST", "v1/transactions/" + ids.get() + "/commit", "{\"await\":\"decision\"," + BRANCHES + "}"));
         String batch = Stream.generate(ids)
                 .limit(BATCH_SIZE)
                 .map(id -> "{\"transaction\":\"%s\",%s}".formatted(id, BRANCHES))
