@@ -1,20 +1,40 @@
 package dev.concordat.verification.boot35;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -24,9 +44,17 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Runs the test kit on Spring Boot 3.5 and JUnit 5. */
-@SpringBootTest(properties = {"spring.cloud.compatibility-verifier.enabled=false", "spring.flyway.enabled=false"})
-@ConcordatTest
+/** Runs the test kit, OkHttp and the servlet of Spring gRPC on Spring Boot 3.5 and JUnit 5. */
+@SpringBootTest(
+        webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+        properties = {
+            "server.http2.enabled=true",
+            "concordat.propagation.hosts=127.0.0.1",
+            "concordat.await-completion=10s",
+            "spring.cloud.compatibility-verifier.enabled=false",
+            "spring.flyway.enabled=false"
+        })
+@ConcordatTest(stubbedCallees = false)
 @DirtiesContext
 @Tag("long")
 class TestKitTest {
@@ -36,6 +64,9 @@ class TestKitTest {
 
     private static final Database DATABASE = SERVER.createDatabase();
 
+    private static final MethodDescriptor<String, String> ADD =
+            TextMethods.of(MethodDescriptor.MethodType.UNARY, "Shop/Add");
+
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
         registry.add("spring.datasource.url", DATABASE::url);
@@ -43,10 +74,40 @@ class TestKitTest {
         registry.add("spring.datasource.password", DATABASE::password);
     }
 
+    @BeforeEach
+    void createTable(@Autowired JdbcClient jdbc) {
+        jdbc.sql("create table if not exists orders (item text); delete from orders")
+                .update();
+    }
+
+    @Test
+    void grpcAndOkHttpCallsShareATransaction(@Autowired ApplicationContext context, @LocalServerPort int port)
+            throws IOException {
+        Channel channel = context.getBean(GrpcChannelFactory.class).createChannel("127.0.0.1:" + port);
+        Request request = new Request.Builder()
+                .url("http://127.0.0.1:" + port + "/orders")
+                .post(okhttp3.RequestBody.create("http", MediaType.get("text/plain")))
+                .build();
+        GlobalTransactionTemplate global = context.getBean(GlobalTransactionTemplate.class);
+        GlobalTransactionCallback<String, IOException> work = transaction -> {
+            context.getBean(OkHttpClient.class).newCall(request).execute().close();
+            return ClientCalls.blockingUnaryCall(channel, ADD, CallOptions.DEFAULT, "grpc");
+        };
+
+        context.getBean(ConcordatTester.class).abortNextCommit();
+        assertThatThrownBy(() -> global.execute(work)).isInstanceOf(GlobalTransactionAbortedException.class);
+        global.execute(work);
+
+        assertThat(context.getBean(JdbcClient.class)
+                        .sql("select item from orders")
+                        .query(String.class)
+                        .list())
+                .containsExactlyInAnyOrder("http", "grpc");
+    }
+
     @Test
     void commitsAndAbortsCallsOfAnEndpoint(@Autowired ConcordatTester concordat, @Autowired JdbcClient jdbc)
             throws Exception {
-        jdbc.sql("create table orders (item text)").update();
         CallerTransaction aborted = concordat.begin();
         CallerTransaction committed = concordat.begin();
 
@@ -67,6 +128,22 @@ class TestKitTest {
 
         Shop(JdbcClient jdbc) {
             this.jdbc = jdbc;
+        }
+
+        @Bean
+        static OkHttpClient okHttp() {
+            return new OkHttpClient();
+        }
+
+        @Bean
+        static BindableService grpcService(Shop shop) {
+            return () -> ServerServiceDefinition.builder("Shop")
+                    .addMethod(ADD, ServerCalls.asyncUnaryCall((item, response) -> {
+                        shop.add(item);
+                        response.onNext("added");
+                        response.onCompleted();
+                    }))
+                    .build();
         }
 
         @PostMapping("/orders")
