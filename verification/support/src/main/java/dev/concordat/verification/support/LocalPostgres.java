@@ -131,6 +131,11 @@ public final class LocalPostgres implements PostgresServer {
         return site.port();
     }
 
+    /** Returns the directory of the programs. The bundled binaries have no clients such as {@code psql}. */
+    public Path binaries() {
+        return home.resolve("bin");
+    }
+
     /** Returns the server's log file. */
     public Path log() {
         return site.log() == null ? directory.resolve("postgres.log") : site.log();
