@@ -107,6 +107,14 @@ class PrincipalsTest {
     }
 
     @Test
+    void onlyOperatorsCreateRestorePoints() {
+        String body = "{\"participants\":[\"absent\"],\"restorePoint\":\"nightly\"}";
+
+        assertThat(as("shop", "POST", "/v1/cuts", body).slug()).isEqualTo("forbidden");
+        assertThat(as("alice", "POST", "/v1/cuts", body).slug()).isEqualTo("cut-unavailable");
+    }
+
+    @Test
     void participantActsOnlyUnderItsOwnName() {
         String lease = "{\"url\":\"" + ClosedPort.URL + "\"}";
         assertThat(as("bank-b", "PUT", "/v1/participants/bank-b/instances/i1", lease)

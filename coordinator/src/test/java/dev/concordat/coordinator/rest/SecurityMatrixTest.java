@@ -47,6 +47,11 @@ class SecurityMatrixTest {
             Map.entry("poll", "-p-"),
             Map.entry("reportWaits", "-p-"),
             Map.entry("deadlocks", "--v"),
+            Map.entry("reportCut", "-p-"),
+            Map.entry("takeCut", "c--"),
+            Map.entry("releaseCut", "c--"),
+            Map.entry("closeGate", "c--"),
+            Map.entry("openGate", "c--"),
             Map.entry("register", "-p-"),
             Map.entry("deregister", "-p-"),
             Map.entry("retry", "---"),
@@ -101,6 +106,8 @@ class SecurityMatrixTest {
                     .replace("{name}", principal.principal())
                     .replace("{branch}", "1")
                     .replace("{instance}", "i1")
+                    .replace("{cut}", "c1")
+                    .replace("{gate}", "g1")
                     .replace("{node}", "n9");
         }
     }

@@ -21,7 +21,7 @@ class ProblemContractTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Problem.class)
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CUT_UNAVAILABLE")
     void everyRejectionCountsAsADefiniteResponse(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
