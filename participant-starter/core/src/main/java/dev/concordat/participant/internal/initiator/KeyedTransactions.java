@@ -36,14 +36,10 @@ public interface KeyedTransactions {
     <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Steps<T, E> steps) throws E;
 
-    /** Rejects a key unless the call begins a transaction that may write; {@code active} is whether one exists. */
+    /** Rejects a key unless the call begins a transaction; {@code active} is whether one exists. */
     static void requireOwnTransaction(GlobalTransactionOptions options, boolean active) {
         if (options.idempotencyKey() == null) {
             return;
-        }
-        if (!options.snapshot().isEmpty()) {
-            throw new IllegalTransactionStateException(
-                    "A snapshot transaction cannot store an idempotency key, because it is read-only. Remove the key");
         }
         if (options.propagation() != Propagation.REQUIRES_NEW
                 && (active || options.propagation() != Propagation.REQUIRED)) {
