@@ -55,7 +55,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * Runs seeded plans against {@link KeyedService}: clients repeat each request blindly, commits get lost, and the sender and
  * the consumer are killed. Each request and each message must take effect exactly once in both databases.
  */
-@Tag("long")
+@Tag("exhaustive")
 class BlindRetriesIT {
 
     static final int KILLED = 137;
