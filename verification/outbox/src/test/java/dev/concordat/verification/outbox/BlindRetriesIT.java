@@ -44,6 +44,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,11 +77,9 @@ class BlindRetriesIT {
     @AutoClose("stop")
     private final EmbeddedActiveMQ artemis = new EmbeddedActiveMQ();
 
-    @AutoClose("shutdownNow")
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    @AutoClose("shutdownNow")
     private final ExecutorService clients = Executors.newFixedThreadPool(4);
 
     @AutoClose
@@ -96,6 +95,12 @@ class BlindRetriesIT {
 
     @TempDir
     private Path faults;
+
+    @AfterEach
+    void stopClients() {
+        clients.shutdownNow();
+        http.shutdownNow();
+    }
 
     @Test
     void everyRequestAndMessageTakesEffectOnce() throws Exception {
