@@ -202,6 +202,79 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/cut-results:
+    post:
+      tags:
+      - Cuts
+      summary: Report the result of a snapshot or restore-point order
+      operationId: reportCut
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CutResult"
+        required: true
+      responses:
+        "200":
+          description: whether the snapshots are still needed
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Receipt"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/cuts:
+    post:
+      tags:
+      - Cuts
+      summary: Take consistent snapshots of the participants' databases
+      description: "The timeout is PT30S by default, and is reduced to PT5M, or PT1H\
+        \ for operators. Only operators create restore points."
+      operationId: takeCut
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/CutRequest"
+        required: true
+      responses:
+        "200":
+          description: the snapshots
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/CutView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/cuts/{cut}:
+    delete:
+      tags:
+      - Cuts
+      summary: Release a reader's snapshots
+      operationId: releaseCut
+      parameters:
+      - name: cut
+        in: path
+        required: true
+        schema:
+          type: string
+      responses:
+        "204":
+          description: "released, or not known"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/deadlocks:
     get:
       tags:
@@ -217,6 +290,65 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DeadlocksView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/gates/{gate}:
+    put:
+      tags:
+      - Cuts
+      summary: Hold back commits while another cluster takes a cut
+      description: "The gate opens when a commit has waited for 250 ms, or after 2\
+        \ s."
+      operationId: closeGate
+      parameters:
+      - name: gate
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/GateRequest"
+        required: true
+      responses:
+        "200":
+          description: "closed, and all earlier commits are visible"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GateView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    delete:
+      tags:
+      - Cuts
+      summary: Open and validate a gate
+      description: "After any other response than 204, the cut must not be used."
+      operationId: openGate
+      parameters:
+      - name: gate
+        in: path
+        required: true
+        schema:
+          type: string
+      - name: token
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "204":
+          description: no commit of the participants was decided since the gate closed
         default:
           description: a problem; its type ends in the slug
           content:
@@ -1185,6 +1317,24 @@ components:
         wait:
           type: string
           format: duration
+    GateRequest:
+      type: object
+      properties:
+        participants:
+          type: array
+          items:
+            type: string
+    GateView:
+      type: object
+      properties:
+        cluster:
+          type: string
+        participants:
+          type: array
+          items:
+            type: string
+        token:
+          type: string
     MemberRequest:
       type: object
       properties:
@@ -1562,6 +1712,86 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/BranchOutcome"
+    CutRequest:
+      type: object
+      properties:
+        participants:
+          type: array
+          items:
+            type: string
+        timeout:
+          type: string
+          format: duration
+        pin:
+          $ref: "#/components/schemas/Pin"
+        gates:
+          type: array
+          items:
+            $ref: "#/components/schemas/GateView"
+        restorePoint:
+          type: string
+    Pin:
+      type: object
+      properties:
+        participant:
+          type: string
+        channel:
+          type: string
+    CutView:
+      type: object
+      properties:
+        cut:
+          type: string
+        participants:
+          type: array
+          items:
+            type: string
+        snapshots:
+          type: array
+          items:
+            $ref: "#/components/schemas/DatabaseSnapshot"
+        timeout:
+          type: string
+          format: duration
+        restorePoint:
+          type: string
+    DatabaseSnapshot:
+      type: object
+      properties:
+        participant:
+          type: string
+        database:
+          type: string
+        handle:
+          type: string
+        name:
+          type: string
+        export:
+          type: string
+        instance:
+          type: string
+    CutResult:
+      type: object
+      properties:
+        id:
+          type: string
+        participant:
+          type: string
+        snapshots:
+          type: array
+          items:
+            $ref: "#/components/schemas/DatabaseSnapshot"
+        clusters:
+          type: array
+          items:
+            type: string
+        error:
+          type: string
+    Receipt:
+      type: object
+      properties:
+        needed:
+          type: boolean
     CommitsRequest:
       type: object
       properties:
