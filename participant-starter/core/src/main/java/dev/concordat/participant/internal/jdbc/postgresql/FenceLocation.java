@@ -2,10 +2,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Finds the fence table once, by the search path of phase two's connections. Thread-safe. */
@@ -16,7 +14,7 @@ final class FenceLocation implements Supplier<FenceTable> {
             + " where c.oid = pg_catalog.to_regclass('" + FenceTable.NAME + "')";
 
     private final JdbcTemplate jdbc;
-    private final AtomicReference<@Nullable FenceTable> cache = new AtomicReference<>();
+    private final CachedLookup<FenceTable> cache = new CachedLookup<>(this::find);
 
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     FenceLocation(DataSource phaseTwo) {
@@ -30,10 +28,10 @@ final class FenceLocation implements Supplier<FenceTable> {
      */
     @Override
     public FenceTable get() {
-        FenceTable cached = cache.get();
-        if (cached != null) {
-            return cached;
-        }
+        return cache.get();
+    }
+
+    private FenceTable find() {
         List<String> schemas = jdbc.query(SCHEMA, (row, number) -> row.getString(1));
         if (schemas.isEmpty()) {
             throw new IllegalStateException("The table " + FenceTable.NAME
@@ -41,10 +39,7 @@ final class FenceLocation implements Supplier<FenceTable> {
                     + " finishes branches. Run the script in db/participant of the starter's"
                     + " jar, or set concordat.participant.initialize-schema=always");
         }
-        String schema = schemas.get(0);
-        FenceTable table = inSchema(schema);
-        cache.set(table);
-        return table;
+        return inSchema(schemas.get(0));
     }
 
     static FenceTable inSchema(String schema) {

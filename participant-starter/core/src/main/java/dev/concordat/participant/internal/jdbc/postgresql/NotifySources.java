@@ -68,6 +68,7 @@ final class NotifySources {
     private final JdbcTemplate jdbc;
     private final LongSupplier nanoClock;
     private final Executor background;
+    private final CachedLookup<CachedNames> firstRead = new CachedLookup<>(this::read);
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final AtomicReference<@Nullable CachedNames> cache = new AtomicReference<>();
 
@@ -104,8 +105,8 @@ final class NotifySources {
     private @Nullable Pattern names() {
         CachedNames cached = cache.get();
         if (cached == null) {
-            cached = read();
-            cache.set(cached);
+            cached = firstRead.get();
+            cache.compareAndSet(null, cached);
         }
         return cached.names();
     }

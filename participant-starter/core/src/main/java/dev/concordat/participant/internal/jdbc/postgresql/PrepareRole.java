@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class PrepareRole {
 
     private final JdbcTemplate jdbc;
     private final LongSupplier nanoClock;
-    private final AtomicReference<@Nullable RoleCache> cache = new AtomicReference<>();
+    private final CachedLookup<RoleCache> cache = new CachedLookup<>(this::load);
 
     /** The roles of the phase-two connections after their initialisation. */
     private record SessionRoles(String login, String session, String current, boolean superuser) {}
@@ -70,7 +69,7 @@ final class PrepareRole {
      * @throws UnfinishableException if phase two could not finish the resulting prepared transaction
      */
     RoleReset resetFor(@Nullable String login) throws SQLException {
-        RoleCache cached = cache();
+        RoleCache cached = cache.get();
         Optional<RoleReset> cachedReset = cached.resets().get(String.valueOf(login));
         if (cachedReset.isPresent()) {
             return cachedReset.get();
@@ -90,7 +89,7 @@ final class PrepareRole {
 
     /** Clears the cache, because roles may have been granted or changed. */
     void clearCache() {
-        cache.set(null);
+        cache.clear();
     }
 
     private void requireFinishable(@Nullable String login, SessionRoles phaseTwo) throws SQLException {
@@ -107,17 +106,12 @@ final class PrepareRole {
         }
     }
 
-    private RoleCache cache() {
-        RoleCache cached = cache.get();
-        if (cached == null) {
-            SessionRoles sessionRoles = jdbc.execute((ConnectionCallback<SessionRoles>) PrepareRole::read);
-            if (sessionRoles == null) {
-                throw new IllegalStateException("the database did not return the role of this service");
-            }
-            cached = new RoleCache(sessionRoles, new ExpiringCache<>(MAX_LOGINS, CACHE_TTL, nanoClock));
-            cache.set(cached);
+    private RoleCache load() {
+        SessionRoles sessionRoles = jdbc.execute((ConnectionCallback<SessionRoles>) PrepareRole::read);
+        if (sessionRoles == null) {
+            throw new IllegalStateException("the database did not return the role of this service");
         }
-        return cached;
+        return new RoleCache(sessionRoles, new ExpiringCache<>(MAX_LOGINS, CACHE_TTL, nanoClock));
     }
 
     private static SessionRoles read(Connection connection) throws SQLException {
