@@ -11,6 +11,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,7 +40,11 @@ class FirstMinuteBenchmark {
                     startRecording(process);
                 }
             }
-            Subject transfers = new Transfers(stack, http);
+            Subject transfers = new Transfers(
+                    stack,
+                    http,
+                    new LinkedBlockingQueue<>(
+                            IntStream.rangeClosed(1, ACCOUNTS).boxed().toList()));
             report.add("| until second | transfers/s | p50 ms | p99 ms | failed |\n|---|---|---|---|---|");
             for (int round = 1; round <= settings.rounds(); round++) {
                 Slice slice =
@@ -64,11 +71,21 @@ class FirstMinuteBenchmark {
                         "filename=" + LOGS.resolve(process.name() + ".jfr")));
     }
 
-    private record Transfers(Stack stack, HttpClient http) implements Subject {
+    private record Transfers(Stack stack, HttpClient http, BlockingQueue<Integer> freeAccounts) implements Subject {
+        /** Concurrent transfers use different accounts, because the sample has so few that they would mostly wait for row locks. */
         @Override
         public void transfer(int from, int to) throws IOException, InterruptedException {
-            String body = "{\"from\":\"bank-a/%d\",\"to\":\"bank-b/%d\",\"amount\":\"0.01\"}"
-                    .formatted(1 + from % ACCOUNTS, 1 + to % ACCOUNTS);
+            int account = freeAccounts.take();
+            try {
+                send(account);
+            } finally {
+                freeAccounts.add(account);
+            }
+        }
+
+        private void send(int account) throws IOException, InterruptedException {
+            String body =
+                    "{\"from\":\"bank-a/%d\",\"to\":\"bank-b/%d\",\"amount\":\"0.01\"}".formatted(account, account);
             HttpResponse<String> response = http.send(
                     HttpRequest.newBuilder(stack.transfer().url().resolve("/transfers"))
                             .header("Content-Type", "application/json")

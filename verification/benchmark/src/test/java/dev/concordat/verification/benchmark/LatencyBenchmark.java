@@ -6,6 +6,8 @@ import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,9 +25,11 @@ class LatencyBenchmark {
     private final Settings settings = Settings.ofSystem("1,8,64", 5, 1, 20);
 
     private record Baseline(Build build, BuildLoader loader, Coordinators coordinators) implements AutoCloseable {
-        static @Nullable Baseline start() throws IOException {
+        static Optional<Baseline> start() throws IOException {
             Build build = Build.baseline().orElse(null);
-            return build == null ? null : new Baseline(build, new BuildLoader(build), new Coordinators(1, build));
+            return build == null
+                    ? Optional.empty()
+                    : Optional.of(new Baseline(build, new BuildLoader(build), new Coordinators(1, build)));
         }
 
         @Override
@@ -39,9 +43,11 @@ class LatencyBenchmark {
         List<String> cases = Settings.listProperty("benchmark.cases", String.join(",", CASES))
                 .toList();
         assertThat(cases).as("benchmark.cases").isSubsetOf(CASES);
+        FutureTask<Optional<Baseline>> starting = new FutureTask<>(Baseline::start);
+        Thread.ofVirtual().start(starting);
         try (PostgresBanks banks = new PostgresBanks(new Report("latency"));
                 Coordinators node = new Coordinators(1);
-                Baseline baseline = Baseline.start()) {
+                Baseline baseline = starting.get().orElse(null)) {
             if (cases.contains("two-services")) {
                 twoServices(banks, node, baseline);
             }
