@@ -7,6 +7,9 @@ import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.security.AccessRules;
+import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.web.HotCall;
+import dev.concordat.protocol.WaitsRequest;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -45,6 +48,16 @@ class DeadlockConfiguration {
         DeadlockRelay leader = new DeadlockRelay(detector, relay);
         relay.serve(leader::serve);
         return leader;
+    }
+
+    /** Reports are most frequent when the system is slowest, as in its first minute of load. */
+    @Bean
+    HotCall<WaitsRequest> waitReports(DeadlockController deadlocks) {
+        return new HotCall<>(
+                WaitsRequest.PATH,
+                Role.PARTICIPANT,
+                WaitsRequest.class,
+                (id, body, http) -> deadlocks.report(body, http));
     }
 
     @Bean(destroyMethod = "close")

@@ -26,7 +26,8 @@ final class BranchSpecCache {
      * @throws UnreadableLogException if it contains an enum value unknown to this version
      */
     static BranchSpec decode(BranchSpecRecord from) {
-        int hash = from.hashCode();
+        // The generated hashCode() would load all of Protobuf's descriptors during the first commit.
+        int hash = from.toByteString().hashCode();
         int slot = (hash ^ hash >>> 16) & (SLOTS - 1);
         CacheEntry cached = CACHE.get(slot);
         if (cached != null && cached.encoded().equals(from)) {
