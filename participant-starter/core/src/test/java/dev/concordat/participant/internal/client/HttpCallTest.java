@@ -12,8 +12,10 @@ import dev.concordat.verification.support.TlsIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -173,8 +175,7 @@ class HttpCallTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void usesTheProxyOfTheJvm(boolean tls) throws Exception {
-        ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), node.url().getPort())));
+        ProxySelector.setDefault(new OwnProxy());
         FutureTask<CommitReply> commit = commit(client(LONG, url(tls)), LONG);
 
         node.accept();
@@ -185,6 +186,21 @@ class HttpCallTest {
         }
 
         assertThat(respondTo(commit)).startsWith("POST " + (tls ? "" : node.url()) + "/v1/transactions/");
+    }
+
+    /** Makes the node its own proxy. Background threads of other tests still connect directly. */
+    private final class OwnProxy extends ProxySelector {
+        @Override
+        public List<Proxy> select(URI uri) {
+            int port = node.url().getPort();
+            return List.of(
+                    uri.getPort() == port
+                            ? new Proxy(Proxy.Type.HTTP, new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                            : Proxy.NO_PROXY);
+        }
+
+        @Override
+        public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
     }
 
     @Test
