@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** What a consistent read guarantees with any database and coordinator. The initiator {@code front} has no database. */
@@ -50,6 +53,7 @@ abstract class ConsistentReadCases {
     static final Duration LIMIT = Duration.ofSeconds(60);
     static final GlobalTransactionOptions BOTH = GlobalTransactionOptions.DEFAULTS.withSnapshot("wallet-a", "wallet-b");
 
+    Map<String, String> coordinators;
     Database databaseA;
     Database databaseB;
     WalletService front;
@@ -73,7 +77,7 @@ abstract class ConsistentReadCases {
 
     @BeforeAll
     void start() throws IOException {
-        Map<String, String> coordinators = startCoordinators();
+        coordinators = startCoordinators();
         databaseA = createDatabase();
         databaseB = createDatabase();
         for (Database database : List.of(databaseA, databaseB)) {
@@ -343,5 +347,42 @@ abstract class ConsistentReadCases {
                     return front.call(a, "jdbc");
                 }))
                 .isInstanceOf(SnapshotUnavailableException.class);
+    }
+
+    @Test
+    void failureOfTheApplicationPropagatesUnchanged() {
+        assertThatThrownBy(() -> read(() -> front.call(a, "unknown"))).isInstanceOf(HttpServerErrorException.class);
+    }
+
+    @Test
+    void everyDataSourceOfAServiceIsInTheSnapshot() throws Exception {
+        Database[] databases = {createDatabase(), createDatabase()};
+        Stream.of(databases).forEach(database -> execute(database, "create table item (id int primary key)"));
+        try (WalletService service = WalletService.start("two-databases", null, true, coordinators, databases)) {
+            List<Long> counts = read(service, BOTH.withSnapshot("*"), () -> Stream.of(databases)
+                    .map(database -> {
+                        execute(database, "insert into item values (1)");
+                        return JdbcClient.create(service.context().getBean(database.name(), DataSource.class))
+                                .sql("select count(*) from item")
+                                .query(Long.class)
+                                .single();
+                    })
+                    .toList());
+
+            assertThat(counts).containsExactly(0L, 0L);
+            snapshotsAreReleased();
+        }
+    }
+
+    @Test
+    void participantWithoutConsentFailsTheRead() {
+        GlobalTransactionTemplate template = closeLater(
+                        WalletService.start("private", null, false, coordinators, createDatabase()))
+                .bean(GlobalTransactionTemplate.class);
+
+        await().atMost(LIMIT).untilAsserted(() -> assertThatThrownBy(
+                        () -> template.execute(BOTH.withSnapshot("private"), transaction -> 0))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContainingAll("private", "concordat.participant.snapshots"));
     }
 }

@@ -38,7 +38,7 @@ record WalletController(JdbcClient jdbc, EntityManager entities, Reads reads, Re
             return read.getAsLong();
         }
 
-        @GlobalTransactional(snapshot = "*")
+        @GlobalTransactional(snapshot = "wallet-b")
         @Transactional
         public long own(LongSupplier read) {
             return read.getAsLong();

@@ -5,12 +5,15 @@ import dev.concordat.verification.support.Database;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
 
 /** One instance of a service in this JVM. With a database, it uses JPA with open-in-view and all of Hibernate's caches. */
@@ -25,7 +28,11 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
     static class Application {}
 
     static WalletService start(
-            String name, @Nullable Database database, boolean consents, Map<String, String> coordinators) {
+            String name,
+            @Nullable Database database,
+            boolean consents,
+            Map<String, String> coordinators,
+            Database... plainDataSources) {
         Map<String, String> settings = new LinkedHashMap<>(coordinators);
         settings.put("spring.application.name", name);
         settings.put("concordat.participant.snapshots", String.valueOf(consents));
@@ -37,6 +44,12 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
                         .filter(each -> !each.matches(ALWAYS) && !(database != null && each.matches(WITH_DATABASE)))
                         .collect(Collectors.joining(",")));
         SpringApplicationBuilder builder = new SpringApplicationBuilder(Application.class);
+        for (Database plain : plainDataSources) {
+            builder.initializers((GenericApplicationContext context) -> context.registerBean(
+                    plain.name(),
+                    DataSource.class,
+                    () -> new DriverManagerDataSource(plain.url(), plain.user(), plain.password())));
+        }
         if (database == null) {
             settings.put("spring.main.web-application-type", "none");
         } else {

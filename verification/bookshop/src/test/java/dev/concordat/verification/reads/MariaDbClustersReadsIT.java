@@ -1,0 +1,72 @@
+package dev.concordat.verification.reads;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.SnapshotUnavailableException;
+import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.site.SingleNodeCluster;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.ProcessReaper;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests consistent reads on MariaDB, with two clusters of real coordinators. */
+@Tag("long")
+class MariaDbClustersReadsIT extends ConsistentReadCases {
+
+    @Override
+    Database createDatabase() {
+        return MySqlServer.shared().createDatabase();
+    }
+
+    @Override
+    Map<String, String> startCoordinators() throws IOException {
+        Path data = Files.createTempDirectory("concordat-reads-");
+        JavaProcess second = SingleNodeCluster.start("reads", data, closeLater(ProcessReaper.start(data)));
+        URI first = SharedServers.shared().coordinator();
+        second.awaitReady();
+        return Map.of(
+                "concordat.coordinator.urls",
+                first.toString(),
+                "concordat.coordinator.clusters.reads.urls",
+                second.url().toString());
+    }
+
+    @Test
+    void initiatorThatOmitsAClusterGetsNoSnapshot() {
+        try (WalletService initiator = WalletService.start(
+                "one-cluster",
+                null,
+                false,
+                Map.of(
+                        "concordat.coordinator.urls",
+                        SharedServers.shared().coordinator().toString()))) {
+            assertThatThrownBy(() ->
+                            initiator.bean(GlobalTransactionTemplate.class).execute(BOTH, transaction -> 0))
+                    .isInstanceOf(SnapshotUnavailableException.class);
+        }
+    }
+
+    @Test
+    void sessionThatLostItsTransactionFailsTheRead() {
+        assertThatThrownBy(() -> read(() -> {
+                    for (SnapshotSession session :
+                            a.bean(Databases.class).snapshots().values()) {
+                        session.connection().rollback();
+                    }
+                    return front.call(a, "jdbc");
+                }))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContaining("wallet-a cannot read its snapshot");
+    }
+}
