@@ -14,7 +14,7 @@
   <properties>
     <jmh.version>1.37</jmh.version>
     <atomikos.version>6.0.0</atomikos.version>
-    <it.test>HeadlineBenchmark</it.test>
+    <it.test>LatencyBenchmark</it.test>
     <it.jvm>-XX:+UseSerialGC -Xmx1536m -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=-15</it.jvm>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
     <!-- The profile that adds this module skips the tests of all others. -->
