@@ -18,6 +18,7 @@
     <chaos.faults></chaos.faults>
     <chaos.scenario></chaos.scenario>
     <chaos.times></chaos.times>
+    <chaos.reads></chaos.reads>
   </properties>
 
   <dependencies>
@@ -133,6 +134,7 @@
                     <argument>-Dchaos.faults=${chaos.faults}</argument>
                     <argument>-Dchaos.scenario=${chaos.scenario}</argument>
                     <argument>-Dchaos.times=${chaos.times}</argument>
+                    <argument>-Dchaos.reads=${chaos.reads}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
                     <argument>dev.concordat.verification.chaos.run.Chaos</argument>

@@ -34,7 +34,14 @@ class AuditController {
         return new BankAudit(new Money(totals.balanceCents()), new Money(totals.initialCents()), prepared);
     }
 
-    /**
+    /** Returns the sum of all balances, without locks. In a consistent read, the starter selects the snapshot. */
+@GetMapping("/total")
+BankTotal total() { Totals totals = accounts.totals(); return new BankTotal(new Money(totals.balanceCents()), new Money(totals.initialCents())); }
+
+/** The sums of the current and of the opening balances. */
+record BankTotal(Money total, Money initialTotal) {}
+
+/**
      * The totals of all accounts.
      *
      * @param total sum of the current balances

@@ -1,5 +1,6 @@
 package dev.concordat.verification.e2e;
 
+import dev.concordat.verification.stack.TotalReads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,7 +76,10 @@ class MixedDatabasesIT {
         CompletableFuture<Void> clients = CompletableFuture.runAsync(
                 () -> load.run(TRANSFERS, 8), task -> Thread.ofPlatform().start(task));
 
-        await().atMost(Sample.LIMIT)
+        TotalReads reads = TotalReads.consistent(stack.transfer().url());
+long deadline = System.nanoTime() + Sample.LIMIT.multipliedBy(3).toNanos();
+CompletableFuture<Void> readers = reads.start(2, Duration.ofMillis(50), () -> !clients.isDone() || (reads.succeeded() < 10 && System.nanoTime() < deadline));
+await().atMost(Sample.LIMIT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> load.counts().settled() >= TRANSFERS / 3);
         assertThat(audit().path("conserved").asBoolean())
@@ -86,6 +90,9 @@ class MixedDatabasesIT {
         victims.forEach(JavaProcess::start);
         victims.forEach(JavaProcess::awaitReady);
         clients.join();
+readers.join();
+assertThat(reads.wrong()).as("%s", reads).isZero();
+assertThat(reads.succeeded()).as("%s", reads).isGreaterThanOrEqualTo(10);
 
         await().atMost(Sample.LIMIT)
                 .untilAsserted(

@@ -1,5 +1,6 @@
 package dev.concordat.verification.chaos.run;
 
+import java.util.stream.Stream;
 import dev.concordat.verification.chaos.oracle.Availability;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.DirectLoad;
@@ -44,6 +45,7 @@ final class ChaosRun {
     private final Availability decisionAvailability = new Availability();
     private final TransferLoad transfers;
     private final DirectLoad direct;
+private final TotalReaders readers;
     private final QuiescentAudit audit;
     private final FaultInjector faultInjector;
 
@@ -55,7 +57,8 @@ final class ChaosRun {
         this.stub = new StubParticipant(testBed.network().hostMachine().address());
         this.coordinators = new CoordinatorClient(addresses(), Sites.TOKEN, history);
         this.transfers = new TransferLoad(url("transfer", Sites.TRANSFER_PORT), history, transferAvailability);
-        this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
+        this.readers = new TotalReaders(url("transfer", Sites.TRANSFER_PORT), settings.reads());
+this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
         this.audit = new QuiescentAudit(coordinators, history, direct, stub, transfers, testBed.ledgers());
         this.faultInjector = new FaultInjector(testBed, new RoleResolver(testBed, coordinators), progressLog);
     }
@@ -76,7 +79,7 @@ final class ChaosRun {
             }
         } catch (IllegalStateException e) {
             progressLog.log("broken off: " + e.getMessage());
-            summary.recordRound(List.of("the campaign was broken off: " + e));
+            summary.recordRound(List.of("the run was stopped: " + e));
         } finally {
             supervisor.stop();
             stub.close();
@@ -93,7 +96,7 @@ final class ChaosRun {
 
     private List<String> runRound(Round round, int number, boolean last) {
         long seed = settings.schedule().seed() + number * 100L;
-        Clients clients = new Clients(transfers, direct, List.of(transferAvailability, decisionAvailability), seed);
+        Clients clients = new Clients(transfers, direct, readers, List.of(transferAvailability, decisionAvailability), seed);
         try {
             injectFaults(round);
             testBed.heal();
@@ -103,8 +106,8 @@ final class ChaosRun {
         } finally {
             clients.stop();
         }
-        progressLog.log("judging");
-        return audit.verify(last);
+        progressLog.log("verifying");
+        return Stream.concat(audit.verify(last).stream(), readers.violations(last).stream()).toList();
     }
 
     private void injectFaults(Round round) {
@@ -148,6 +151,7 @@ final class ChaosRun {
 
     private Map<String, Object> metrics() {
         Map<String, Object> metrics = new TreeMap<>(transfers.counts());
+metrics.putAll(readers.counts());
         metrics.put("directTransactions", history.all().size());
         metrics.put(
                 "directCalls",

@@ -1,12 +1,13 @@
 package dev.concordat.verification.chaos.run;
 
+import java.util.concurrent.CompletableFuture;
 import dev.concordat.verification.chaos.oracle.Availability;
 import dev.concordat.verification.chaos.oracle.DirectLoad;
 import dev.concordat.verification.chaos.oracle.TransferLoad;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs the transfer clients and the direct coordinator clients until they are stopped. */
+/** Runs the transfer clients, the readers and the direct coordinator clients until they are stopped. */
 final class Clients {
 
     private static final int TRANSFER_CLIENTS = 5;
@@ -14,12 +15,14 @@ final class Clients {
 
     private final AtomicBoolean running = new AtomicBoolean(true);
     private final List<Thread> threads;
+private final CompletableFuture<Void> reads;
     private final List<Availability> availabilities;
 
-    Clients(TransferLoad transfers, DirectLoad direct, List<Availability> availabilities, long seed) {
+    Clients(TransferLoad transfers, DirectLoad direct, TotalReaders readers, List<Availability> availabilities, long seed) {
         this.availabilities = List.copyOf(availabilities);
         availabilities.forEach(Availability::begin);
-        this.threads = List.of(
+        this.reads = readers.start(running::get);
+this.threads = List.of(
                 Thread.ofVirtual().start(() -> transfers.run(TRANSFER_CLIENTS, seed, running::get)),
                 Thread.ofVirtual().start(() -> direct.run(DIRECT_CLIENTS, seed + TRANSFER_CLIENTS, running::get)));
     }
@@ -28,6 +31,7 @@ final class Clients {
     void stop() {
         running.set(false);
         availabilities.forEach(Availability::end);
+reads.join();
         for (Thread thread : threads) {
             try {
                 thread.join();

@@ -14,8 +14,9 @@ import java.util.Properties;
  * @param target the output directory, one per seed or scenario
  * @param schedule the faults and their times
  * @param replay the flags that reproduce the schedule
+ * @param reads the number of consistent reads that must succeed
  */
-record Settings(Path repository, Path target, Schedule schedule, String replay) {
+record Settings(Path repository, Path target, Schedule schedule, String replay, int reads) {
 
     private static final int MAX_MINUTES = 24 * 60;
     private static final int MAX_TIMES = 1_000;
@@ -29,14 +30,16 @@ record Settings(Path repository, Path target, Schedule schedule, String replay) 
     static Settings of(Properties properties, long defaultSeed) {
         Path repository = Path.of(properties.getProperty("chaos.repository", "."));
         Path target = Path.of(properties.getProperty("chaos.target", "target/chaos"));
-        String scenario = text(properties, "chaos.scenario");
+        int reads = (int) number(properties, "chaos.reads", 0, Integer.MAX_VALUE);
+String readsFlag = reads == 0 ? "" : " -Dchaos.reads=" + reads;
+String scenario = text(properties, "chaos.scenario");
         if (!scenario.isEmpty()) {
             int times = (int) number(properties, "chaos.times", 5, MAX_TIMES);
             return new Settings(
                     repository,
                     target.resolve(scenario.replace(',', '+')),
                     Scenarios.named(scenario, times),
-                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times));
+                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times) + readsFlag, reads);
         }
         long seed = number(properties, "chaos.seed", defaultSeed, Long.MAX_VALUE);
         int minutes = (int) number(properties, "chaos.minutes", 3, MAX_MINUTES);
@@ -46,7 +49,7 @@ record Settings(Path repository, Path target, Schedule schedule, String replay) 
                 target.resolve(Long.toString(seed)),
                 ScheduleGenerator.generate(seed, minutes, FaultKind.parse(faults)),
                 "-Dchaos.seed=%d -Dchaos.minutes=%d%s"
-                        .formatted(seed, minutes, faults.isEmpty() ? "" : " -Dchaos.faults=" + faults));
+                        .formatted(seed, minutes, faults.isEmpty() ? "" : " -Dchaos.faults=" + faults) + readsFlag, reads);
     }
 
     private static String text(Properties properties, String key) {
