@@ -22,6 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -94,6 +95,12 @@ class OnePhaseApplication {
     /** Runs work under each combination of annotations. */
     public static class Methods {
 
+        private final JdbcTemplate jdbc;
+
+        Methods(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
         @Transactional
         public void local(Runnable work) {
             work.run();
@@ -119,6 +126,12 @@ class OnePhaseApplication {
         @GlobalTransactional
         public void global(Runnable work) {
             work.run();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#p0")
+        @Transactional
+        public void keyed(long id) {
+            jdbc.update("insert into Letter (id, text) values (?, 'a')", id);
         }
 
         @GlobalTransactional(timeout = "300ms")

@@ -279,6 +279,16 @@ abstract class OnePhaseContract {
     }
 
     @Test
+    void takesTwoPhasesWithAnIdempotencyKey() {
+        long id = ids.incrementAndGet();
+
+        methods.keyed(id);
+        methods.keyed(id);
+
+        assertCommittedInTwoPhases(1);
+    }
+
+    @Test
     void takesTwoPhasesWithALock() {
         write(Style.JDBC, () -> BranchScope.current().orElseThrow().branches().requireDecision());
 
