@@ -272,6 +272,20 @@ class GrpcTest {
     }
 
     @Test
+    void callsAndStreamsOfAConsistentReadSeeItsSnapshot() {
+        GlobalTransactionOptions snapshot = GlobalTransactionOptions.DEFAULTS.withSnapshot("stock");
+        Channel excluded = customized(builder -> builder.overrideAuthority("excluded.test"));
+        List<String> counts = global.execute(snapshot, transaction -> {
+            call(excluded, "later");
+            return List.of(call(channel, "count"), stream(channel, "count").get(0), call(excluded, "count"));
+        });
+        assertThat(counts).containsExactly("0", "0", "1");
+        assertThatThrownBy(() -> global.execute(snapshot, transaction -> call(channel, "plain")))
+                .hasStackTraceContaining("BranchRefusedException");
+        assertThat(items()).containsExactly("later");
+    }
+
+    @Test
     void anUnlistedHostIsReadOnly() {
         Channel unlisted = customized(builder -> builder.overrideAuthority("unlisted.test"));
         commit(() -> assertThat(call(unlisted, "count")).isEqualTo("0"));
