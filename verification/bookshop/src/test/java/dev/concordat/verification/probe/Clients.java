@@ -1,13 +1,14 @@
 package dev.concordat.verification.probe;
 
 import java.net.URI;
+import java.util.function.Supplier;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Calls a service with any of the supported HTTP clients, all created with Spring's builders. */
+/** Calls a service with gRPC or any of the supported HTTP clients, all created with Spring's builders. */
 @Component
 class Clients {
 
@@ -16,24 +17,28 @@ class Clients {
     private final ProbeExchange exchange;
     private final WebClient webClient;
     private final ProbeFeign feign;
+    private final ProbeGrpcClient grpc;
 
     Clients(
             RestClient restClient,
             RestTemplate restTemplate,
             ProbeExchange exchange,
             WebClient webClient,
-            ProbeFeign feign) {
+            ProbeFeign feign,
+            ProbeGrpcClient grpc) {
         this.restClient = restClient;
         this.restTemplate = restTemplate;
         this.exchange = exchange;
         this.webClient = webClient;
         this.feign = feign;
+        this.grpc = grpc;
     }
 
     /** Makes the call, and throws an exception if the response has an error status. */
-    void call(Step.Client client, URI base, String run, int unit) {
+    void call(Step.Call call, Supplier<URI> instances, String run, int unit) {
+        URI base = FaultInjectingProxy.base(call.networkFault(), instances.get());
         URI address = URI.create(base + "/probe/" + run + "/" + unit);
-        switch (client) {
+        switch (call.client()) {
             case REST_CLIENT ->
                 usable(restClient
                         .post()
@@ -47,6 +52,7 @@ class Clients {
             case WEB_CLIENT ->
                 webClient.post().uri(address).retrieve().toBodilessEntity().block(ProbeApplication.READ_TIMEOUT);
             case FEIGN -> feign.run(base, run, unit);
+            case GRPC -> grpc.call(call.networkFault(), instances, run, unit);
         }
     }
 

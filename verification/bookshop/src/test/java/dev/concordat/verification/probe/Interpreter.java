@@ -245,11 +245,7 @@ class Interpreter {
     private void call(Step.Call call, Unit around, RunRecorder runRecorder) {
         Unit unit = runRecorder.call(around, call);
         try {
-            clients.call(
-                    call.client(),
-                    FaultInjectingProxy.base(call.networkFault(), runRecorder.url(call.service())),
-                    runRecorder.run(),
-                    unit.number());
+            clients.call(call, () -> runRecorder.url(call.service()), runRecorder.run(), unit.number());
             runRecorder.ended(unit);
         } catch (RuntimeException e) {
             runRecorder.failed(unit, e);

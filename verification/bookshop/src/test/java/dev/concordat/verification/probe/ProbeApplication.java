@@ -33,6 +33,8 @@ import org.springframework.web.service.registry.ImportHttpServices;
     LocalTransactionRunner.class,
     MixedWrites.class,
     ProbeController.class,
+    ProbeGrpcClient.class,
+    ProbeGrpcServer.class,
     Retries.class,
     Scopes.class,
     WorkerThreads.class,

@@ -50,7 +50,7 @@ class ProbeController {
         return "seen";
     }
 
-    private ResponseEntity<String> work(RunRecorder runRecorder, Step.Call call, int number, boolean inVain, URI seen) {
+    ResponseEntity<String> work(RunRecorder runRecorder, Step.Call call, int number, boolean inVain, URI seen) {
         Unit unit = runRecorder.open(runRecorder.unit(number), Unit.Kind.CALL, "execution, answers " + call.response());
         try {
             interpreter.run(call.steps(), unit, runRecorder);

@@ -243,13 +243,14 @@ sealed interface Step extends Serializable {
         static final List<Service> CALLABLE = List.of(SHOP, STOCK);
     }
 
-    /** The HTTP client that makes a call. */
+    /** The client that makes a call. */
     enum Client {
         REST_CLIENT,
         REST_TEMPLATE,
         HTTP_INTERFACE,
         WEB_CLIENT,
-        FEIGN
+        FEIGN,
+        GRPC
     }
 
     /** The network fault that a call suffers, if any. */
