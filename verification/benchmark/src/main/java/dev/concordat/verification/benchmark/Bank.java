@@ -1,5 +1,7 @@
 package dev.concordat.verification.benchmark;
 
+import java.util.Objects;
+import org.springframework.web.bind.annotation.GetMapping;
 import dev.concordat.participant.tcc.TccBranch;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
@@ -38,6 +40,11 @@ public class Bank {
         @Transactional
         public void updateBalance(@PathVariable int account, @PathVariable int amount) {
             jdbc.update(Accounts.UPDATE_BALANCE, amount, account);
+        }
+
+        @GetMapping("/total")
+        public long total() {
+            return Objects.requireNonNull(jdbc.queryForObject("select sum(balance) from account", Long.class));
         }
 
         @PostMapping("/compensated/{account}/{amount}")

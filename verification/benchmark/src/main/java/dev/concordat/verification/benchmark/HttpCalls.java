@@ -1,5 +1,7 @@
 package dev.concordat.verification.benchmark;
 
+import dev.concordat.participant.GlobalTransactionOptions;
+import java.util.Objects;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import java.net.URI;
 import java.util.List;
@@ -96,6 +98,17 @@ final class HttpCalls implements Subject {
         } else {
             callBothBanks(from, to);
         }
+    }
+
+    /** Returns the sum of both banks' balances from one snapshot of the named participants. */
+    long consistentTotal(String... participants) {
+        return globalTemplate.execute(
+                GlobalTransactionOptions.DEFAULTS.withSnapshot(participants),
+                transaction -> total(services.first()) + total(services.second()));
+    }
+
+    private long total(URI bank) {
+        return Objects.requireNonNull(rest.get().uri(bank.resolve("/total")).retrieve().body(Long.class));
     }
 
     private boolean callBothBanks(int from, int to) {

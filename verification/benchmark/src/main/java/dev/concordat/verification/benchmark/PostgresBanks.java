@@ -49,9 +49,13 @@ final class PostgresBanks implements AutoCloseable {
         return second;
     }
 
+    Meter meter() {
+        return Meter.of(postgres);
+    }
+
     /** Measures the subjects, reports their tables, and throws an exception if money was lost or created. */
     void compare(String title, Subjects subjects, Settings settings) throws Exception {
-        Comparison comparison = new Comparison(settings, Meter.of(postgres), report);
+        Comparison comparison = new Comparison(settings, meter(), report);
         comparison.run(title, subjects.byName());
         if (DETAILS) {
             for (Map.Entry<String, Subject> subject : subjects.byName().entrySet()) {
