@@ -6,7 +6,6 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
@@ -60,9 +59,9 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
 
     /** Whether the effect is that of such a decision. */
     boolean isAffectedBy(Effect effect) {
-        return effect instanceof Effect.Deliver(Delivery delivery)
-                && delivery.decision() == Decision.COMMIT
-                && contains(delivery.participant(), delivery.branch());
+        return effect instanceof Effect.Deliver order
+                && order.delivery().decision() == Decision.COMMIT
+                && contains(order.delivery().participant(), order.delivery().branch());
     }
 
     List<OpenBranch> openBranches(CoordinatorState state) {

@@ -71,8 +71,8 @@ public final class DelayedDeliveries {
         List<Effect> others = new ArrayList<>();
         List<TransactionId> decided = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Deliver(Delivery delivery) && tryHold(delivery, state, now)) {
-                decided.add(delivery.transaction());
+            if (effect instanceof Effect.Deliver order && tryHold(order.delivery(), state, now)) {
+                decided.add(order.delivery().transaction());
             } else {
                 others.add(effect);
             }

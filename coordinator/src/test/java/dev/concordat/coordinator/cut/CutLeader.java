@@ -100,8 +100,8 @@ final class CutLeader implements CutEnvironment {
                 scheduler.onApplied(applied, transition.effects());
             }
             for (Effect effect : transition.effects()) {
-                if (effect instanceof Effect.Deliver(Delivery delivery)) {
-                    run.later(() -> deliver(delivery));
+                if (effect instanceof Effect.Deliver order) {
+                    run.later(() -> deliver(order.delivery()));
                 }
             }
         }

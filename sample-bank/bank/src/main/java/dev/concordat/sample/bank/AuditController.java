@@ -35,13 +35,16 @@ class AuditController {
     }
 
     /** Returns the sum of all balances, without locks. In a consistent read, the starter selects the snapshot. */
-@GetMapping("/total")
-BankTotal total() { Totals totals = accounts.totals(); return new BankTotal(new Money(totals.balanceCents()), new Money(totals.initialCents())); }
+    @GetMapping("/total")
+    BankTotal total() {
+        Totals totals = accounts.totals();
+        return new BankTotal(new Money(totals.balanceCents()), new Money(totals.initialCents()));
+    }
 
-/** The sums of the current and of the opening balances. */
-record BankTotal(Money total, Money initialTotal) {}
+    /** The sums of the current and of the opening balances. */
+    record BankTotal(Money total, Money initialTotal) {}
 
-/**
+    /**
      * The totals of all accounts.
      *
      * @param total sum of the current balances

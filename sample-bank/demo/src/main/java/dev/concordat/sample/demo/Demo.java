@@ -97,7 +97,7 @@ final class Demo {
         terminal.line("     -d '{\"from\":\"bank-a/7\",\"to\":\"bank-b/12\",\"amount\":\"10.00\"}'");
         terminal.line("curl " + stack.bankA().url() + "/accounts/7");
         terminal.line("curl " + transfer + "/total");
-terminal.line("curl " + transfer + "/audit");
+        terminal.line("curl " + transfer + "/audit");
         String coordinator = stack.coordinators().getFirst().url().toString();
         terminal.line("curl '" + coordinator + "/v1/transactions?limit=1'");
         terminal.line("curl " + coordinator + "/v1/cluster");

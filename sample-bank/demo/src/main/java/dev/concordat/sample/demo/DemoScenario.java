@@ -1,14 +1,14 @@
 package dev.concordat.sample.demo;
 
-import java.time.Duration;
-import dev.concordat.verification.stack.TotalReads;
 import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Findings;
 import dev.concordat.verification.stack.Load;
 import dev.concordat.verification.stack.ReplyCount;
 import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.stack.TotalReads;
 import dev.concordat.verification.support.JavaProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,22 +23,22 @@ final class DemoScenario {
 
     private static final int DRAIN_SECONDS = 60;
     private static final int LEADER_SECONDS = 30;
-private static final Duration READ_PAUSE = Duration.ofMillis(500);
+    private static final Duration READ_PAUSE = Duration.ofMillis(500);
 
     private final Stack stack;
     private final DemoSettings settings;
     private final Terminal terminal;
     private final Load load;
-private final TotalReads consistentReads;
-private final TotalReads plainReads;
+    private final TotalReads consistentReads;
+    private final TotalReads plainReads;
 
     DemoScenario(Stack stack, DemoSettings settings, Terminal terminal) {
         this.stack = stack;
         this.settings = settings;
         this.terminal = terminal;
         this.load = new Load(stack.transfer().url(), System.nanoTime());
-this.consistentReads = TotalReads.consistent(stack.transfer().url());
-this.plainReads = TotalReads.plain(stack.transfer().url());
+        this.consistentReads = TotalReads.consistent(stack.transfer().url());
+        this.plainReads = TotalReads.plain(stack.transfer().url());
     }
 
     /** Runs the scenario and returns whether the audit is clean. */
@@ -48,8 +48,10 @@ this.plainReads = TotalReads.plain(stack.transfer().url());
         CompletableFuture<Void> clients = CompletableFuture.runAsync(
                 () -> load.run(settings.transfers(), settings.clients()),
                 task -> Thread.ofPlatform().name("load").start(task));
-        CompletableFuture<Void> readers = CompletableFuture.allOf(consistentReads.start(1, READ_PAUSE, () -> !clients.isDone()), plainReads.start(1, READ_PAUSE, () -> !clients.isDone()));
-ProgressLine progress = new ProgressLine(terminal, load.counts(), settings.transfers());
+        CompletableFuture<Void> readers = CompletableFuture.allOf(
+                consistentReads.start(1, READ_PAUSE, () -> !clients.isDone()),
+                plainReads.start(1, READ_PAUSE, () -> !clients.isDone()));
+        ProgressLine progress = new ProgressLine(terminal, load.counts(), settings.transfers());
         progress.start();
         CompletableFuture<Void> leaderRestart = after(0.2, clients, this::killLeader);
         // Does not wait for the leader's restart, which can outlast the load.
@@ -58,16 +60,19 @@ ProgressLine progress = new ProgressLine(terminal, load.counts(), settings.trans
         progress.stop();
         terminal.line("all settled in " + watch.lap());
         boolean clean = audit();
-return auditReads() && clean; }
+        return auditReads() && clean;
+    }
 
-private boolean auditReads() {
-terminal.heading("The total of both banks, read without locks during the transfers and kills");
-check("consistent reads that were wrong", wrongShare(consistentReads), consistentReads.wrong() == 0);
-row("plain reads that were wrong", wrongShare(plainReads), terminal.dim("for comparison"));
-return consistentReads.wrong() == 0;
-}
+    private boolean auditReads() {
+        terminal.heading("The total of both banks, read without locks during the transfers and kills");
+        check("consistent reads that were wrong", wrongShare(consistentReads), consistentReads.wrong() == 0);
+        row("plain reads that were wrong", wrongShare(plainReads), terminal.dim("for comparison"));
+        return consistentReads.wrong() == 0;
+    }
 
-private static String wrongShare(TotalReads reads) { return "%,d of %,d".formatted(reads.wrong(), reads.succeeded()); }
+    private static String wrongShare(TotalReads reads) {
+        return "%,d of %,d".formatted(reads.wrong(), reads.succeeded());
+    }
 
     private CompletableFuture<Void> killLeader() {
         Cluster cluster = new Cluster(stack.coordinators());
@@ -153,9 +158,10 @@ private static String wrongShare(TotalReads reads) { return "%,d of %,d".formatt
     }
 
     private void check(String label, String value, boolean passed) {
-        row(label, value, passed ? terminal.green("ok") : terminal.red("WRONG")); }
+        row(label, value, passed ? terminal.green("ok") : terminal.red("WRONG"));
+    }
 
-private void row(String label, String value, String mark) {
+    private void row(String label, String value, String mark) {
         terminal.line("%-34s %14s  %s".formatted(label, value, mark));
     }
 

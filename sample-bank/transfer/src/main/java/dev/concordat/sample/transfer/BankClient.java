@@ -25,12 +25,12 @@ interface BankClient {
     @GetExchange("/audit")
     BankAudit audit(@RequestParam boolean locked, @RequestParam String except);
 
-/** Returns the sum of all balances, without locks. */
-@GetExchange("/total")
-BankTotal total();
+    /** Returns the sum of all balances, without locks. */
+    @GetExchange("/total")
+    BankTotal total();
 
-/** The sums of the current and of the opening balances, as text. */
-record BankTotal(String total, String initialTotal) {}
+    /** The sums of the current and of the opening balances, as text. */
+    record BankTotal(String total, String initialTotal) {}
 
     /**
      * The request body for a balance change.

@@ -1,6 +1,5 @@
 package dev.concordat.verification.e2e;
 
-import dev.concordat.verification.stack.TotalReads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import dev.concordat.verification.stack.Load;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.stack.TotalReads;
 import dev.concordat.verification.support.JavaProcess;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -77,9 +77,12 @@ class MixedDatabasesIT {
                 () -> load.run(TRANSFERS, 8), task -> Thread.ofPlatform().start(task));
 
         TotalReads reads = TotalReads.consistent(stack.transfer().url());
-long deadline = System.nanoTime() + Sample.LIMIT.multipliedBy(3).toNanos();
-CompletableFuture<Void> readers = reads.start(2, Duration.ofMillis(50), () -> !clients.isDone() || (reads.succeeded() < 10 && System.nanoTime() < deadline));
-await().atMost(Sample.LIMIT)
+        long deadline = System.nanoTime() + Sample.LIMIT.multipliedBy(3).toNanos();
+        CompletableFuture<Void> readers = reads.start(
+                2,
+                Duration.ofMillis(50),
+                () -> !clients.isDone() || (reads.succeeded() < 10 && System.nanoTime() < deadline));
+        await().atMost(Sample.LIMIT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> load.counts().settled() >= TRANSFERS / 3);
         assertThat(audit().path("conserved").asBoolean())
@@ -90,9 +93,9 @@ await().atMost(Sample.LIMIT)
         victims.forEach(JavaProcess::start);
         victims.forEach(JavaProcess::awaitReady);
         clients.join();
-readers.join();
-assertThat(reads.wrong()).as("%s", reads).isZero();
-assertThat(reads.succeeded()).as("%s", reads).isGreaterThanOrEqualTo(10);
+        readers.join();
+        assertThat(reads.wrong()).as("%s", reads).isZero();
+        assertThat(reads.succeeded()).as("%s", reads).isGreaterThanOrEqualTo(10);
 
         await().atMost(Sample.LIMIT)
                 .untilAsserted(

@@ -64,6 +64,8 @@ class CatalogQueriesIT {
     @Test
     void everyCatalogQueryCostsLessThanHalfOfTheJitThreshold() throws Exception {
         Set<String> queries = catalogQueries();
+        // This one reads no catalog, and explaining it requires a privilege.
+        queries.removeIf(sql -> sql.contains("pg_create_restore_point"));
         assertThat(queries).contains(LockInspector.WAITS).hasSizeGreaterThan(10);
 
         try (Connection connection = database.connect()) {

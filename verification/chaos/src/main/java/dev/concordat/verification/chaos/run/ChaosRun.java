@@ -1,6 +1,5 @@
 package dev.concordat.verification.chaos.run;
 
-import java.util.stream.Stream;
 import dev.concordat.verification.chaos.oracle.Availability;
 import dev.concordat.verification.chaos.oracle.CoordinatorClient;
 import dev.concordat.verification.chaos.oracle.DirectLoad;
@@ -28,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** Executes a chaos run. Each round applies load, injects faults, heals them and verifies the result. */
 final class ChaosRun {
@@ -45,7 +45,7 @@ final class ChaosRun {
     private final Availability decisionAvailability = new Availability();
     private final TransferLoad transfers;
     private final DirectLoad direct;
-private final TotalReaders readers;
+    private final TotalReaders readers;
     private final QuiescentAudit audit;
     private final FaultInjector faultInjector;
 
@@ -58,7 +58,7 @@ private final TotalReaders readers;
         this.coordinators = new CoordinatorClient(addresses(), Sites.TOKEN, history);
         this.transfers = new TransferLoad(url("transfer", Sites.TRANSFER_PORT), history, transferAvailability);
         this.readers = new TotalReaders(url("transfer", Sites.TRANSFER_PORT), settings.reads());
-this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
+        this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
         this.audit = new QuiescentAudit(coordinators, history, direct, stub, transfers, testBed.ledgers());
         this.faultInjector = new FaultInjector(testBed, new RoleResolver(testBed, coordinators), progressLog);
     }
@@ -96,7 +96,8 @@ this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
 
     private List<String> runRound(Round round, int number, boolean last) {
         long seed = settings.schedule().seed() + number * 100L;
-        Clients clients = new Clients(transfers, direct, readers, List.of(transferAvailability, decisionAvailability), seed);
+        Clients clients =
+                new Clients(transfers, direct, readers, List.of(transferAvailability, decisionAvailability), seed);
         try {
             injectFaults(round);
             testBed.heal();
@@ -107,7 +108,8 @@ this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
             clients.stop();
         }
         progressLog.log("verifying");
-        return Stream.concat(audit.verify(last).stream(), readers.violations(last).stream()).toList();
+        return Stream.concat(audit.verify(last).stream(), readers.violations(last).stream())
+                .toList();
     }
 
     private void injectFaults(Round round) {
@@ -151,7 +153,7 @@ this.direct = new DirectLoad(coordinators, stub, decisionAvailability);
 
     private Map<String, Object> metrics() {
         Map<String, Object> metrics = new TreeMap<>(transfers.counts());
-metrics.putAll(readers.counts());
+        metrics.putAll(readers.counts());
         metrics.put("directTransactions", history.all().size());
         metrics.put(
                 "directCalls",

@@ -1,10 +1,10 @@
 package dev.concordat.verification.chaos.run;
 
-import java.util.concurrent.CompletableFuture;
 import dev.concordat.verification.chaos.oracle.Availability;
 import dev.concordat.verification.chaos.oracle.DirectLoad;
 import dev.concordat.verification.chaos.oracle.TransferLoad;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs the transfer clients, the readers and the direct coordinator clients until they are stopped. */
@@ -15,14 +15,19 @@ final class Clients {
 
     private final AtomicBoolean running = new AtomicBoolean(true);
     private final List<Thread> threads;
-private final CompletableFuture<Void> reads;
+    private final CompletableFuture<Void> reads;
     private final List<Availability> availabilities;
 
-    Clients(TransferLoad transfers, DirectLoad direct, TotalReaders readers, List<Availability> availabilities, long seed) {
+    Clients(
+            TransferLoad transfers,
+            DirectLoad direct,
+            TotalReaders readers,
+            List<Availability> availabilities,
+            long seed) {
         this.availabilities = List.copyOf(availabilities);
         availabilities.forEach(Availability::begin);
         this.reads = readers.start(running::get);
-this.threads = List.of(
+        this.threads = List.of(
                 Thread.ofVirtual().start(() -> transfers.run(TRANSFER_CLIENTS, seed, running::get)),
                 Thread.ofVirtual().start(() -> direct.run(DIRECT_CLIENTS, seed + TRANSFER_CLIENTS, running::get)));
     }
@@ -31,7 +36,7 @@ this.threads = List.of(
     void stop() {
         running.set(false);
         availabilities.forEach(Availability::end);
-reads.join();
+        reads.join();
         for (Thread thread : threads) {
             try {
                 thread.join();

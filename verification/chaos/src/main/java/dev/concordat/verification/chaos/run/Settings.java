@@ -31,15 +31,16 @@ record Settings(Path repository, Path target, Schedule schedule, String replay, 
         Path repository = Path.of(properties.getProperty("chaos.repository", "."));
         Path target = Path.of(properties.getProperty("chaos.target", "target/chaos"));
         int reads = (int) number(properties, "chaos.reads", 0, Integer.MAX_VALUE);
-String readsFlag = reads == 0 ? "" : " -Dchaos.reads=" + reads;
-String scenario = text(properties, "chaos.scenario");
+        String readsFlag = reads == 0 ? "" : " -Dchaos.reads=" + reads;
+        String scenario = text(properties, "chaos.scenario");
         if (!scenario.isEmpty()) {
             int times = (int) number(properties, "chaos.times", 5, MAX_TIMES);
             return new Settings(
                     repository,
                     target.resolve(scenario.replace(',', '+')),
                     Scenarios.named(scenario, times),
-                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times) + readsFlag, reads);
+                    "-Dchaos.scenario=%s -Dchaos.times=%d".formatted(scenario, times) + readsFlag,
+                    reads);
         }
         long seed = number(properties, "chaos.seed", defaultSeed, Long.MAX_VALUE);
         int minutes = (int) number(properties, "chaos.minutes", 3, MAX_MINUTES);
@@ -49,7 +50,9 @@ String scenario = text(properties, "chaos.scenario");
                 target.resolve(Long.toString(seed)),
                 ScheduleGenerator.generate(seed, minutes, FaultKind.parse(faults)),
                 "-Dchaos.seed=%d -Dchaos.minutes=%d%s"
-                        .formatted(seed, minutes, faults.isEmpty() ? "" : " -Dchaos.faults=" + faults) + readsFlag, reads);
+                                .formatted(seed, minutes, faults.isEmpty() ? "" : " -Dchaos.faults=" + faults)
+                        + readsFlag,
+                reads);
     }
 
     private static String text(Properties properties, String key) {
