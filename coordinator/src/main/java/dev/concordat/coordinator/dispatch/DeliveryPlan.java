@@ -175,7 +175,7 @@ final class DeliveryPlan {
                 Outage outage = state.directory().outageOf(pendingDelivery.queue.callTarget.participant());
                 String cause = outage == null ? "" : ": " + outage.error();
                 reports.add(
-                        recordFailure(pendingDelivery, "not called yet, the participant is out of reach" + cause, now));
+                        recordFailure(pendingDelivery, "not called yet, the participant is unreachable" + cause, now));
             }
         }
         batch.clear();

@@ -46,7 +46,7 @@ sealed interface DeliveryResult {
 
     private static DeliveryResult read(Verb verb, @Nullable BranchResult result) {
         if (result == null) {
-            return new Failed("the answer has no result for this branch", false);
+            return new Failed("the response has no result for this branch", false);
         }
         try {
             return switch (verb) {
@@ -61,7 +61,7 @@ sealed interface DeliveryResult {
                         case DONE -> new Done();
                         case RETRY -> retry(result);
                     };
-                case PREPARE -> throw new IllegalArgumentException("a vote is no answer to a decision");
+                case PREPARE -> throw new IllegalArgumentException("a prepare order does not deliver a decision");
             };
         } catch (IllegalArgumentException unknownResult) {
             return new Failed("unknown result: " + unknownResult.getMessage(), false);

@@ -270,7 +270,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
             try {
                 enqueued = events.offer(completed, IDLE_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                log.atTrace().setCause(e).log("the end of a call is handed over although it was broken off");
+                log.atTrace().setCause(e).log("Reporting the result of an interrupted call");
             }
         }
     }

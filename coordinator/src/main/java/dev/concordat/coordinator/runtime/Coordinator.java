@@ -17,7 +17,7 @@ import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.internal.TransactionIds;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -114,7 +114,7 @@ public final class DeliveryWatch implements AppliedListener {
         }
 
         /**
-         * Leaves the wait for participants to {@link #completion}, because other commits of the same batch may have work to
+         * Leaves the wait for participants to {@link #await}, because other commits of the same batch may have work to
          * do.
          */
         @Override
@@ -169,7 +169,7 @@ public final class DeliveryWatch implements AppliedListener {
                 Thread.currentThread().interrupt();
                 return decided;
             } catch (ExecutionException e) {
-                throw new IllegalStateException("what is carried out never fails", e);
+                throw new IllegalStateException("the delivery future cannot fail", e);
             }
         }
     }

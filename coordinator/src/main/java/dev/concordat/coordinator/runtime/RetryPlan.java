@@ -47,6 +47,6 @@ final class RetryPlan {
     private static IndeterminateException asIndeterminate(RuntimeException failure) {
         return failure instanceof IndeterminateException indeterminate
                 ? indeterminate
-                : new IndeterminateException("an earlier attempt was left open", failure);
+                : new IndeterminateException("the outcome of an earlier attempt is unknown", failure);
     }
 }

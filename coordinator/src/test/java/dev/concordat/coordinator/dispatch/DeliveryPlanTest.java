@@ -258,7 +258,7 @@ class DeliveryPlanTest {
             BranchResult other = new BranchResult(core.id().value(), "1", "done", null);
             BranchResult sibling = new BranchResult(id.value(), "2", "done", null);
             finish(deliveryCall, new CallResult.Answered(List.of(other, sibling)));
-            assertThat(lastError()).isEqualTo("the answer has no result for this branch");
+            assertThat(lastError()).isEqualTo("the response has no result for this branch");
 
             finish(onlyCallAfterDelay(), response("DONE"));
             assertThat(lastError()).startsWith("unknown result");
@@ -266,7 +266,7 @@ class DeliveryPlanTest {
             BranchResult done = new BranchResult(id.value(), "1", "done", null);
             BranchResult retry = new BranchResult(id.value(), "1", "retry", null);
             finish(onlyCallAfterDelay(), new CallResult.Answered(List.of(done, retry)));
-            assertThat(lastError()).isEqualTo("the answer has no result for this branch");
+            assertThat(lastError()).isEqualTo("the response has no result for this branch");
 
             assertThat(core.submitted(Command.Acknowledge.class)).isEmpty();
         }
@@ -436,7 +436,7 @@ class DeliveryPlanTest {
                     .filteredOn(failure -> failure.id().equals(late))
                     .singleElement()
                     .satisfies(failure -> assertThat(failure.error())
-                            .isEqualTo("not called yet, the participant is out of reach: connection refused"));
+                            .isEqualTo("not called yet, the participant is unreachable: connection refused"));
         }
 
         private Delivery deliveryOf(TransactionId id) {

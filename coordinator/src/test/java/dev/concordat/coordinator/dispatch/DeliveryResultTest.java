@@ -65,6 +65,6 @@ class DeliveryResultTest {
     @Test
     void missingResultIsAFailure() {
         assertResult(Decision.COMMIT, new CallResult.Answered(List.of()))
-                .isEqualTo(new DeliveryResult.Failed("the answer has no result for this branch", false));
+                .isEqualTo(new DeliveryResult.Failed("the response has no result for this branch", false));
     }
 }

@@ -33,7 +33,7 @@ class UndeliveredMemoryTest {
 
     private static final int COUNT = 50_000;
     private static final String WHY =
-            "not called yet, the participant is out of reach: Connection refused (bank-a:8080)";
+            "not called yet, the participant is unreachable: Connection refused (bank-a:8080)";
 
     @Test
     void undeliveredTransactionUsesAtMostOneKibibyte() throws JMException {

@@ -209,7 +209,7 @@ final class AppendBatcher {
     private static void complete(QueuedRequest queued, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply == null) {
             queued.respond()
-                    .completeExceptionally(failure == null ? new IOException("the log gave no answer") : failure);
+                    .completeExceptionally(failure == null ? new IOException("the log returned no response") : failure);
             return;
         }
         queued.respond()

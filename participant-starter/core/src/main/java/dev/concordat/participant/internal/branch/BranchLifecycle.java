@@ -100,10 +100,11 @@ final class BranchLifecycle {
         if (sealed) {
             throw new IllegalStateException("branch " + branch + " ended after the transaction did");
         }
-        RegisteredBranch before = branches.put(branch, state);
-        if (!(before instanceof Open)) {
+        RegisteredBranch before = branches.get(branch);
+ if (!(before instanceof Open)) {
             throw new IllegalStateException("branch " + branch + " ends a second time: " + before + ", " + state);
         }
+ branches.put(branch, state);
     }
 
     void seal() {

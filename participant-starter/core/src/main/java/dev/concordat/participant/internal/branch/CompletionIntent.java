@@ -15,7 +15,7 @@ public sealed interface CompletionIntent {
      */
     record NothingToCommit(List<BranchRequest> leftOut, boolean hasUnknownBranches) implements CompletionIntent {
 
-        /** Creates the conclusion of a transaction that knows all branches of its failed calls. */
+        /** Creates the intent of a transaction that knows all branches of its failed calls. */
         public NothingToCommit(List<BranchRequest> leftOut) {
             this(leftOut, false);
         }

@@ -6,7 +6,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Propagation;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.internal.TransactionIds;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;

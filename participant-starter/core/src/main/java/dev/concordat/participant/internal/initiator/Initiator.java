@@ -22,7 +22,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import dev.concordat.protocol.internal.TransactionIds;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

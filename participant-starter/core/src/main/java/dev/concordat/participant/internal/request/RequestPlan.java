@@ -52,7 +52,7 @@ public final class RequestPlan {
     /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Send the request to this node, then call {@link RequestPlan#attempts}. */
+        /** Send the request to this node, then call {@link RequestPlan#onSent}. */
         record Send(int node, Duration timeout) implements Step {}
 
         /** Wait this long for a response, then call {@link RequestPlan#onResult} or {@link RequestPlan#onTimeout}. */

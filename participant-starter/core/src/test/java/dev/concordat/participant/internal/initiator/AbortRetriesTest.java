@@ -15,7 +15,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import dev.concordat.protocol.internal.TransactionIds;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;

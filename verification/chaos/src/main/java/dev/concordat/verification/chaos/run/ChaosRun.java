@@ -78,7 +78,7 @@ final class ChaosRun {
                 progressLog.log(summary.isClean() ? "clean; " + metrics() : "VIOLATIONS " + summary.violations());
             }
         } catch (IllegalStateException e) {
-            progressLog.log("broken off: " + e.getMessage());
+            progressLog.log("aborted: " + e.getMessage());
             summary.recordRound(List.of("the run was stopped: " + e));
         } finally {
             supervisor.stop();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Grants branches their prepared-transaction slots before their work begins. It keeps one {@link SlotClaims} per
- * server, because all databases of a server share the slots. A service has one gate, and a claim costs no round trip.
+ * server, because all databases of a server share the slots. A service has one allocator, and a claim costs no round trip.
  * Thread-safe.
  */
 public final class SlotAllocator {
@@ -34,7 +34,7 @@ public final class SlotAllocator {
     private final Semaphore shortages = new Semaphore(0);
 
     /**
-     * The limits of the gate.
+     * The limits of the allocator.
      *
      * @param reserve number of slots that are never claimed
      * @param maxWait maximum wait for a slot

@@ -1,4 +1,4 @@
-package dev.concordat.protocol.internal;
+package dev.concordat.protocol.internal.id;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

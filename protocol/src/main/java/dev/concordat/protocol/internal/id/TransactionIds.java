@@ -1,4 +1,4 @@
-package dev.concordat.protocol.internal;
+package dev.concordat.protocol.internal.id;
 
 import dev.concordat.protocol.TransactionId;
 import java.security.SecureRandom;
