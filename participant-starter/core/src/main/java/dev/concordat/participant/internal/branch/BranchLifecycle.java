@@ -101,10 +101,10 @@ final class BranchLifecycle {
             throw new IllegalStateException("branch " + branch + " ended after the transaction did");
         }
         RegisteredBranch before = branches.get(branch);
- if (!(before instanceof Open)) {
+        if (!(before instanceof Open)) {
             throw new IllegalStateException("branch " + branch + " ends a second time: " + before + ", " + state);
         }
- branches.put(branch, state);
+        branches.put(branch, state);
     }
 
     void seal() {
