@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,5 +34,54 @@ class GlobalTransactionOptionsTest {
         assertThat(options.abortsOn(new UncheckedIOException(new IOException())))
                 .isFalse();
         assertThat(options.abortsOn(new AssertionError())).isTrue();
+    }
+
+    /** A record pattern compiles only if it lists every component. */
+    @Test
+    void hasTheReleasedRecordComponents() {
+        assertThat(GlobalTransactionOptions.class.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .containsExactly(
+                        "name",
+                        "timeout",
+                        "propagation",
+                        "rollbackFor",
+                        "noRollbackFor",
+                        "tolerateLostCalls",
+                        "prepare",
+                        "locks",
+                        "lockWait");
+    }
+
+    @Test
+    void copiesKeepTheOptionsThatAreNotComponents() {
+        GlobalTransactionOptions options = rules(List.of(), List.of(Error.class))
+                .withIdempotencyKey("key", 1, null)
+                .withAwaitCompletion(Duration.ZERO)
+                .withSnapshot("a")
+                .withName("n")
+                .withTimeout(Duration.ofSeconds(1))
+                .withPropagation(Propagation.REQUIRES_NEW)
+                .withPrepare(Prepare.ON_REQUEST)
+                .withLocks("l")
+                .withLockWait(Duration.ZERO);
+
+        assertThat(options.idempotencyKey()).isEqualTo("key");
+        assertThat(options.idempotencyArguments()).containsExactly(1, null);
+        assertThat(options.awaitCompletion()).isZero();
+        assertThat(options.snapshot()).containsExactly("a");
+        assertThat(options.noRollbackFor()).containsExactly(Error.class);
+        assertThat(options)
+                .isEqualTo(options.withIdempotencyKey("key", 1, null))
+                .isNotEqualTo(options.withSnapshot("b"));
+    }
+
+    @Test
+    void reusedRulesDoNotCarryAnIdempotencyKey() {
+        GlobalTransactionOptions keyed = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey("key");
+
+        assertThat(rules(keyed.rollbackFor(), keyed.noRollbackFor()))
+                .isEqualTo(GlobalTransactionOptions.DEFAULTS)
+                .isNotEqualTo(keyed);
     }
 }
