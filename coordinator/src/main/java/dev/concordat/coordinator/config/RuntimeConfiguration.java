@@ -16,6 +16,7 @@ import dev.concordat.coordinator.runtime.LockService;
 import dev.concordat.coordinator.runtime.LockWatch;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
+import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
@@ -101,13 +102,15 @@ class RuntimeConfiguration {
             AdmissionLimiter admissionLimiter,
             InstantSource clock,
             Polls polls,
+            PollMode pollMode,
             NodeSettings settings) {
         return new LockService(
                 log,
                 watch,
                 new TransactionAdmission(MAX_UNFINISHED, vitals, admissionLimiter),
                 clock,
-                new LockRequestLimiter(new OldGeneration().maxBytes(), polls::openCount),
+                new LockRequestLimiter(
+                        new OldGeneration().maxBytes(), () -> polls.openCount() / pollMode.pollsPerRequest()),
                 settings.maxLockTtl());
     }
 

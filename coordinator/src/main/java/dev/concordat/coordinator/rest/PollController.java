@@ -43,7 +43,7 @@ final class PollController {
         boolean consents = CutOrder.CONSENT.equals(http.getHeader(CutOrder.CONSENT_HEADER));
         // A poll beyond the limit does not wait, and its rejection has to reach the metrics and the throttling.
         boolean waits = request.timeout() != null && !polls.isFull();
-        if (waits && longPolls.tryDefer(isClosed -> polls.poll(request, consents, isClosed))) {
+        if (waits && longPolls.tryDefer(http, isClosed -> polls.poll(request, consents, isClosed))) {
             return new PollResponse(null);
         }
         return polls.poll(request, consents, () -> ClientConnection.isClosed(http));

@@ -20,9 +20,6 @@ public final class LockRequestLimiter {
     /** An open request holds this much, mostly in Tomcat's buffers. */
     private static final long BYTES_PER_REQUEST = 128 * 1024;
 
-    /** How many open polls take the space of one request, with the buffers of TLS. */
-    private static final int POLLS_PER_REQUEST = 2;
-
     private static final long IDLE_HEAP_BYTES = 64 * 1024 * 1024;
 
     /** Requests beyond the capacity that may still take a free lock, but may not wait. Also the smallest capacity. */
@@ -44,7 +41,7 @@ public final class LockRequestLimiter {
      * Creates the limiter of a node.
      *
      * @param heapBytes the space for long-lived objects, of which a quarter has to stay free
-     * @param openPolls returns the number of open polls, which use the same space
+     * @param openPolls returns the space that open polls use, as a number of requests
      */
     public LockRequestLimiter(long heapBytes, IntSupplier openPolls) {
         this.capacity = (heapBytes / 4 * 3 - IDLE_HEAP_BYTES) / BYTES_PER_REQUEST;
@@ -57,7 +54,7 @@ public final class LockRequestLimiter {
      * @throws OverloadedException if it would have to wait and the node is at its capacity, or if the reserve is used too
      */
     Reply execute(LockOperation.Acquire request, Function<LockOperation.Acquire, Reply> acquisition) {
-        long limit = Math.max(RESERVE, capacity - openPolls.getAsInt() / POLLS_PER_REQUEST);
+        long limit = Math.max(RESERVE, capacity - openPolls.getAsInt());
         int position = openRequests.incrementAndGet();
         try {
             if (position <= limit) {

@@ -1,10 +1,12 @@
 package dev.concordat.coordinator.web;
 
+import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.web.overload.DeferredResponse;
 import dev.concordat.coordinator.web.overload.DeferredResponse.Content;
 import dev.concordat.coordinator.web.problem.ProblemAdvice;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -22,26 +24,40 @@ public final class LongPolls {
 
     private final JsonMapper mapper;
     private final ProblemWriter problems;
+    private final PollMode mode;
 
-    LongPolls(JsonMapper mapper, ProblemWriter problems) {
+    LongPolls(JsonMapper mapper, ProblemWriter problems, PollMode mode) {
         this.mapper = mapper;
         this.problems = problems;
+        this.mode = mode;
     }
 
     /**
      * Runs the poll after the current request has released its buffers. The controller's own result is discarded.
      *
      * @param poll receives a check of whether the client has disconnected, and returns the response body
-     * @return false if the connection does not allow this, so that the caller has to run the poll
+     * @return false if the node or the connection does not allow this, so that the caller has to run the poll
      */
-    public boolean tryDefer(Function<BooleanSupplier, Object> poll) {
-        return DeferredResponse.tryDefer(isClosed -> {
-            try {
-                return new Content(HttpStatus.OK.value(), JSON, mapper.writeValueAsString(poll.apply(isClosed)));
-            } catch (RuntimeException failure) {
-                ProblemException problem = ProblemAdvice.problemOf(failure);
-                return new Content(problem.problem().status(), ProblemWriter.headers(problem), problems.body(problem));
-            }
-        });
+    public boolean tryDefer(HttpServletRequest request, Function<BooleanSupplier, Object> poll) {
+        DeferredRequestMetrics.Sample sample = new DeferredRequestMetrics.Sample();
+        boolean deferred = mode == PollMode.DEFERRED
+                && DeferredResponse.tryDefer(isClosed -> {
+                    Content content = run(poll, isClosed);
+                    sample.stop(content.status());
+                    return content;
+                });
+        if (deferred) {
+            sample.attachTo(request);
+        }
+        return deferred;
+    }
+
+    private Content run(Function<BooleanSupplier, Object> poll, BooleanSupplier isClosed) {
+        try {
+            return new Content(HttpStatus.OK.value(), JSON, mapper.writeValueAsString(poll.apply(isClosed)));
+        } catch (RuntimeException failure) {
+            ProblemException problem = ProblemAdvice.problemOf(failure);
+            return new Content(problem.problem().status(), ProblemWriter.headers(problem), problems.body(problem));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.dispatch.poll;
 
 import dev.concordat.coordinator.runtime.OverloadedException;
+import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import dev.concordat.coordinator.transaction.Instance;
@@ -22,8 +23,8 @@ final class OpenPolls implements Polls {
     /** A third of Tomcat's connections, so that polls cannot lock out commits. */
     private static final int MAX_OPEN = 4_096;
 
-    /** An open poll holds about 12 KB, and up to 60 KB with TLS; this keeps polls within 30 % of the heap. */
-    private static final long HEAP_PER_POLL = 200 * 1024;
+    /** An open request holds about 120 KB; this keeps polls within 30 % of the heap. */
+    private static final long HEAP_PER_REQUEST = 400 * 1024;
 
     /** A poll beyond the limit still reports its results and takes an order that is already waiting. */
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
@@ -43,8 +44,8 @@ final class OpenPolls implements Polls {
         this.limit = limit;
     }
 
-    static int limitFor(long maxHeapBytes) {
-        return (int) Math.min(MAX_OPEN, maxHeapBytes / HEAP_PER_POLL);
+    static int limitFor(long maxHeapBytes, PollMode mode) {
+        return (int) Math.min(MAX_OPEN, maxHeapBytes * mode.pollsPerRequest() / HEAP_PER_REQUEST);
     }
 
     @Override

@@ -6,12 +6,16 @@ import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.SharedRelay;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CutOrders;
+import dev.concordat.coordinator.runtime.PollMode;
 import dev.concordat.coordinator.runtime.StateView;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.env.Environment;
 
 /** Wires the poll channels in front of the HTTP gateways. */
 @Configuration(proxyBeanMethods = false)
@@ -33,8 +37,18 @@ class PollConfiguration {
     }
 
     @Bean
-    OpenPolls openPolls(LeaderChannels leader) {
-        return new OpenPolls(leader, OpenPolls.limitFor(Runtime.getRuntime().maxMemory()));
+    PollMode pollMode(Environment environment) {
+        Binder binder = Binder.get(environment);
+        return Stream.of("server.http2.enabled", "server.tomcat.accesslog.enabled")
+                        .anyMatch(name -> Boolean.TRUE.equals(
+                                binder.bind(name, Boolean.class).orElse(false)))
+                ? PollMode.IN_SERVLET
+                : PollMode.DEFERRED;
+    }
+
+    @Bean
+    OpenPolls openPolls(LeaderChannels leader, PollMode mode) {
+        return new OpenPolls(leader, OpenPolls.limitFor(Runtime.getRuntime().maxMemory(), mode));
     }
 
     @Bean

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.mock.env.MockEnvironment;
 
 class OpenPollsTest {
 
@@ -82,5 +83,18 @@ class OpenPollsTest {
     void aNodeWithoutALeaderSendsTheInstanceElsewhere() {
         assertThatThrownBy(() -> new OpenPolls(leader, 1).poll(request(null), false, () -> false))
                 .isInstanceOf(UnavailableException.class);
+    }
+
+    @Test
+    void http2HalvesTheLimit() {
+        PollConfiguration configuration = new PollConfiguration();
+        MockEnvironment environment = new MockEnvironment();
+        long heap = 400_000 * 1024;
+
+        assertThat(OpenPolls.limitFor(heap, configuration.pollMode(environment)))
+                .isEqualTo(2_000);
+        environment.setProperty("server.http2.enabled", "true");
+        assertThat(OpenPolls.limitFor(heap, configuration.pollMode(environment)))
+                .isEqualTo(1_000);
     }
 }
