@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpCall {
 
-    /** A request of this size fits into the send buffer, so writing it cannot block. */
-    private static final int MAX_INLINE_LENGTH = 8_192;
-
     private final NodeConnections pool;
     private final NodeRequest request;
     private final long deadline;
@@ -43,7 +40,7 @@ final class HttpCall {
      */
     @Nullable
     NodeResponse begin(Duration limit) throws IOException {
-        boolean inline = !limit.isZero() && request.body().length() <= MAX_INLINE_LENGTH;
+        boolean inline = !limit.isZero() && request.fitsSendBuffer();
         NodeConnection idle = inline ? pool.reuse(request.node()) : null;
         if (idle == null) {
             return null;
@@ -74,7 +71,7 @@ final class HttpCall {
     private ResponseReader send(NodeConnection open) throws IOException {
         connection.set(open);
         reader = new ResponseReader((into, offset, length) -> open.read(into, offset, length, readDeadline));
-        open.write(request);
+        open.write(request, deadline);
         return reader;
     }
 
@@ -96,7 +93,7 @@ final class HttpCall {
                     + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
         }
         return reader == null && failure instanceof IOException
-                ? new RequestResult.NotDelivered("no connection to " + request.uri())
+                ? new RequestResult.NotDelivered("no connection to " + request.uri() + ": " + failure)
                 : new RequestResult.Lost("no response from " + request.uri() + ": " + failure);
     }
 

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -101,7 +102,8 @@ final class NodeConnection {
         SSLSocket secure = (SSLSocket) factory.createSocket(socket, name, node.port(), true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        if (AddressRange.literal(node.url().getHost()) == null) {
+        boolean isIpv6 = name.contains(":");
+        if (!isIpv6 && AddressRange.literal(name) == null) {
             parameters.setServerNames(List.of(new SNIHostName(name)));
         }
         secure.setSSLParameters(parameters);
@@ -114,8 +116,23 @@ final class NodeConnection {
         return route;
     }
 
-    void write(NodeRequest request) throws IOException {
-        socket.getOutputStream().write(request.encode(absoluteUris));
+    /** A socket has no write timeout, so a timer closes the connection if a large request blocks until the deadline. */
+    void write(NodeRequest request, long deadline) throws IOException {
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        if (!request.fitsSendBuffer()) {
+            var unused = written.orTimeout(millisUntil(deadline), TimeUnit.MILLISECONDS)
+                    .exceptionally(timeout -> {
+                        close();
+                        return false;
+                    });
+        }
+        try {
+            socket.getOutputStream().write(request.encode(absoluteUris));
+        } catch (IOException e) {
+            throw written.isDone() ? new SocketTimeoutException("the write timed out") : e;
+        } finally {
+            written.complete(true);
+        }
     }
 
     int read(byte[] into, int offset, int length, long deadline) throws IOException {

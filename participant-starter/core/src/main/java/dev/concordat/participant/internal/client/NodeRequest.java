@@ -13,6 +13,8 @@ import java.util.Map;
  */
 record NodeRequest(Endpoint node, String method, URI uri, Map<String, String> headers, String body, Duration timeout) {
 
+    private static final int SEND_BUFFER_LENGTH = 8_192;
+
     NodeRequest {
         headers.forEach(NodeRequest::requireSingleLine);
     }
@@ -25,6 +27,11 @@ record NodeRequest(Endpoint node, String method, URI uri, Map<String, String> he
                         "The value of the header " + name + " has a line break or another illegal character");
             }
         }
+    }
+
+    /** Whether the request is so small that writing it cannot block. */
+    boolean fitsSendBuffer() {
+        return body.length() <= SEND_BUFFER_LENGTH;
     }
 
     /** Returns the HTTP/1.1 message. A forward proxy needs the absolute URI. */

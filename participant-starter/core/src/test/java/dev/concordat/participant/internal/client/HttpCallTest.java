@@ -16,6 +16,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -209,5 +210,52 @@ class HttpCallTest {
                         Endpoint.of(node.url()), "GET", node.url(), Map.of("Authorization", "secret\n"), "", LONG))
                 .hasMessageContaining("Authorization")
                 .hasMessageNotContaining("secret");
+    }
+
+    private HttpCall call(URI url, String body, Duration timeout) {
+        SSLContext tls = TlsIdentity.anonymousSslContext(CA);
+        CoordinatorSettings settings = new CoordinatorSettings(List.of(url), null, LONG, LONG, LONG, () -> tls, true);
+        Endpoint endpoint = Endpoint.of(url);
+        return new HttpCall(
+                new NodeConnections(settings, new ClientThreads()),
+                new NodeRequest(endpoint, "POST", endpoint.uri("/"), Map.of(), body, timeout));
+    }
+
+    /** The body exceeds the socket buffers of loopback. */
+    @Test
+    void timeoutEndsAWriteThatTheNodeDoesNotRead() {
+        HttpCall call = call(node.url(), "x".repeat(8 << 20), Duration.ofMillis(500));
+
+        assertThatThrownBy(call::finish).isInstanceOf(SocketTimeoutException.class);
+    }
+
+    @Test
+    void connectsToAnIpv6LiteralWithTls() throws Exception {
+        FutureTask<CommitReply> commit = commit(
+                client(
+                        LONG,
+                        URI.create("https://[::ffff:127.0.0.1]:" + node.url().getPort())),
+                LONG);
+
+        node.accept();
+        node.startTls(CA.issue("n1").sslContext(CA));
+
+        assertThat(respondTo(commit)).contains("Host: [::ffff:127.0.0.1]:");
+    }
+
+    @Test
+    void reportsWhyTheProxyRefusedTheTunnel() throws Exception {
+        ProxySelector.setDefault(new OwnProxy());
+        FutureTask<CommitReply> commit =
+                start(() -> client(LONG, url(true)).commit(ID, List.of(), LONG, Duration.ZERO));
+
+        node.accept();
+        node.readRequest();
+        node.write("HTTP/1.1 407 \r\n\r\n");
+
+        assertThat(commit.get())
+                .isInstanceOf(CommitReply.NothingDecided.class)
+                .asString()
+                .contains("the proxy returned 407");
     }
 }
