@@ -35,9 +35,30 @@ class PostgresOnePhaseIT extends OnePhaseContract {
     /** A plain COMMIT would roll back without an error. */
     @Test
     void swallowedStatementFailureIsNotReportedAsACommit() {
+        assertSwallowedFailureAborts();
+    }
+
+    private void assertSwallowedFailureAborts() {
         assertThatThrownBy(() -> write(Style.JDBC, () -> assertThatThrownBy(() -> jdbc.execute("select 1 / 0"))))
                 .hasStackTraceContaining("current transaction is aborted");
 
         assertThat(rows()).isZero();
+    }
+
+    /** The driver prepares a statement at the server on its fifth execution. */
+    @Test
+    void commitThatTheServerHasPreparedBehavesLikeTheFirst() {
+        for (int i = 0; i < 8; i++) {
+            methods.jdbc(this::insert);
+        }
+        assertThat(jdbc.queryForList("select statement from pg_prepared_statements", String.class))
+                .anyMatch(sql -> sql.contains("concordat_fence"));
+        reset();
+
+        assertSwallowedFailureAborts();
+        assertThat(extraRoundTrips()).isZero();
+        reset();
+        write(Style.JDBC, () -> jdbc.execute("deallocate all"));
+        assertThat(rows()).isOne();
     }
 }

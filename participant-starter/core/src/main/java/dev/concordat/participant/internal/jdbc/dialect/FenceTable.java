@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.protocol.TransactionId;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -24,6 +26,20 @@ public record FenceTable(String name) {
     /** Returns the insert of the work row, which violates the key if a tombstone or another work row exists. */
     public String insertWork(Gid.Owner owner, BranchKey key) {
         return insert(owner, key, "work");
+    }
+
+    /** Like {@link #insertWork}, with parameters for {@link #bind}. */
+    public String parameterizedInsertWork() {
+        return "insert into " + name()
+                + " (transaction_id, branch, participant, kind, coordinator) values (?, ?, ?, 'work', ?)";
+    }
+
+    /** Sets the parameters of {@link #parameterizedInsertWork}. */
+    public static void bind(PreparedStatement insert, Gid.Owner owner, BranchKey key) throws SQLException {
+        insert.setString(1, key.transaction().value());
+        insert.setString(2, key.branch().value());
+        insert.setString(3, owner.participant().value());
+        insert.setString(4, owner.clusterOf(key));
     }
 
     /** Returns the insert of a tombstone, which violates the key if a row exists. */

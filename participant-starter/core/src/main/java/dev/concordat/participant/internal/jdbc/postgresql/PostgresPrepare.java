@@ -3,10 +3,12 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -41,11 +43,13 @@ final class PostgresPrepare {
         }
     }
 
-    /** Commits with the fence row, in one round trip. */
+    /** Commits with the fence row, in one round trip. The batch has parameters, so the server parses it once per session. */
     void commitOnePhase(Connection connection, BranchKey fenceKey, String lockTimeoutSql) throws SQLException {
-        String insert = fence.get().insertWork(start.owner(), fenceKey);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(GuardedPrepare.guard(lockTimeoutSql, roleResetSql(), insert) + "; commit");
+        String sql = GuardedPrepare.guard(
+                        lockTimeoutSql, roleResetSql(), fence.get().parameterizedInsertWork()) + "; commit";
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            FenceTable.bind(statement, start.owner(), fenceKey);
+            statement.execute();
             if (ReplicationBarrier.mayHaveBeenCanceled(statement)) {
                 throw new SQLException(
                         "The wait for the synchronous standby may have been canceled", PostgresStates.QUERY_CANCELED);
