@@ -1,0 +1,114 @@
+package dev.concordat.verification.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.ProcessReaper;
+import dev.concordat.verification.support.TestCa;
+import dev.concordat.verification.support.TlsIdentity;
+import dev.concordat.verification.support.UnpackedJar;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingServer;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the plain jar's class loader with the libraries that load classes by name. Other tests unpack the jar. */
+@Tag("long")
+class PlainJarIT {
+
+    private final TestCa ca = TestCa.named("plain");
+    private final URI url = URI.create("https://127.0.0.1:" + Ports.free());
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void runsWithTlsHistoryAndZooKeeper() throws Exception {
+        InstanceSpec loopback = new InstanceSpec(
+                null,
+                Ports.free(),
+                -1,
+                -1,
+                true,
+                -1,
+                -1,
+                -1,
+                Map.of("clientPortAddress", "127.0.0.1", "admin.enableServer", "false"),
+                "127.0.0.1");
+        try (TestingServer zooKeeper = new TestingServer(loopback, true);
+                CuratorFramework registry =
+                        CuratorFrameworkFactory.newClient(zooKeeper.getConnectString(), new RetryOneTime(100));
+                HttpClient http = HttpClient.newBuilder()
+                        .sslContext(TlsIdentity.anonymousSslContext(ca))
+                        .build();
+                ProcessReaper reaper = ProcessReaper.start(Files.createDirectory(directory.resolve("node")))) {
+            registry.start();
+            JavaProcess node =
+                    new JavaProcess(command(zooKeeper.getConnectString()), Workspace.log("plain-jar"), reaper);
+            node.start();
+            TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
+            ConditionFactory wait =
+                    await().atMost(Workspace.LIMIT).ignoreExceptions().failFast(() -> !node.isAlive());
+
+            for (HttpRequest.Builder request : List.of(
+                    HttpRequest.newBuilder(url.resolve("/v1/transactions/" + id + "/abort"))
+                            .header("Content-Type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString("{}")),
+                    HttpRequest.newBuilder(url.resolve("/v1/history/" + id)),
+                    HttpRequest.newBuilder(url.resolve("/v3/api-docs")),
+                    HttpRequest.newBuilder(url.resolve("/actuator/prometheus")))) {
+                wait.until(
+                        () -> http.send(request.build(), HttpResponse.BodyHandlers.discarding()),
+                        response -> response.statusCode() == 200);
+            }
+            wait.untilAsserted(() -> assertThat(registry.getChildren().forPath("/services/concordat"))
+                    .hasSize(1));
+            node.stop();
+
+            assertThat(node.log()).content().doesNotContain("ClassNotFound", "NoClassDefFound", "LinkageError");
+        }
+    }
+
+    private JavaProcess.Command command(String zooKeeper) throws IOException {
+        Database history = PostgresServer.shared().createDatabase();
+        ca.issue("n1", "n1").write(directory, "n1");
+        List<String> arguments = List.of(
+                "--server.port=" + url.getPort(),
+                "--server.ssl.bundle=node",
+                "--spring.ssl.bundle.pem.node.keystore.certificate=" + directory.resolve("n1.crt"),
+                "--spring.ssl.bundle.pem.node.keystore.private-key=" + directory.resolve("n1.key"),
+                "--spring.ssl.bundle.pem.node.truststore.certificate="
+                        + Files.writeString(directory.resolve("ca.crt"), ca.pem()),
+                "--concordat.node-id=n1",
+                "--concordat.data-dir=" + directory.resolve("node/data"),
+                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
+                "--concordat.raft.ssl-bundle=node",
+                "--concordat.history.url=" + history.url(),
+                "--concordat.history.username=" + history.user(),
+                "--concordat.history.password=" + history.password(),
+                "--concordat.discovery.type=zookeeper",
+                "--concordat.discovery.endpoints=" + zooKeeper);
+        Path jar =
+                Path.of(System.getProperty("test.repository", "../.."), "coordinator/target/concordat-coordinator.jar");
+        return new JavaProcess.Command("plain-jar", List.of(), jar, UnpackedJar.SMALL_JVM_OPTIONS, arguments, url);
+    }
+}
