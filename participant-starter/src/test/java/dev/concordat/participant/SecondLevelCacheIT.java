@@ -16,6 +16,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +43,7 @@ class SecondLevelCacheIT {
         app = RunningNotes.start(
                 "app",
                 coordinator,
+                "concordat.one-phase-commit=true",
                 JPA + "jakarta.persistence.sharedCache.mode=ALL",
                 JPA + "hibernate.cache.use_second_level_cache=true",
                 JPA + "hibernate.cache.use_query_cache=true",
@@ -137,5 +140,22 @@ class SecondLevelCacheIT {
 
         assertThat(isCached(1)).isTrue();
         assertThat(text(1)).isEqualTo("new");
+    }
+
+    @Test
+    void onePhaseCommitIsVisibleImmediatelyAndCachedAgain() throws Exception {
+        givenCachedRow();
+
+        app.bean(Journeys.class)
+                .runInBoth(
+                        () -> app.bean(Letters.class).findById(1L).orElseThrow().setText("new"));
+
+        assertThat(app.prepared()).isEmpty();
+        assertThat(text(1)).isEqualTo("new");
+        Statistics statistics = app.bean(EntityManagerFactory.class)
+                .unwrap(SessionFactory.class)
+                .getStatistics();
+        statistics.setStatisticsEnabled(true);
+        await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new") && statistics.getSecondLevelCacheHitCount() > 0);
     }
 }

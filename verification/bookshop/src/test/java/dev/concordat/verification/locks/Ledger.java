@@ -105,6 +105,12 @@ class Ledger {
     @GlobalTransactional(locks = "'customer:' + #customerId")
     public void misspelt(int id) {}
 
+    @GlobalTransactional
+    @Transactional
+    public void inBoth(Runnable work) {
+        work.run();
+    }
+
     @Transactional
     public void locally(Runnable work) {
         work.run();
