@@ -117,7 +117,7 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
             }
             String table = dialect.tables.require(connection, "idempotency", "Idempotency keys", mayCreate);
             return Optional.of(new KeyTable(
-                    new KeyTransactions(dataSource, dialect.isolation(connection.getTransactionIsolation())),
+                    new KeyTransactions(dataSource, connection.getTransactionIsolation()),
                     dialect,
                     table,
                     participant.value()));

@@ -1,9 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
-import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.TransactionDefinition;
 
 /** The SQL for idempotency keys that differs between databases. */
 enum KeyDialect {
@@ -38,13 +36,5 @@ enum KeyDialect {
     /** Returns the condition that a row is older than the SQL expression {@code millis}, by the database's clock. */
     String olderThan(String millis) {
         return "created_at < " + millisAgo.replace("%s", millis);
-    }
-
-    /** Returns a level at which reads take no locks and see only committed rows; the pool's own if possible. */
-    int isolation(int poolLevel) {
-        return poolLevel == Connection.TRANSACTION_READ_COMMITTED
-                        || (this == MYSQL && poolLevel == Connection.TRANSACTION_REPEATABLE_READ)
-                ? TransactionDefinition.ISOLATION_DEFAULT
-                : TransactionDefinition.ISOLATION_READ_COMMITTED;
     }
 }
