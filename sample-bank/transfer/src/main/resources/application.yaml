@@ -46,7 +46,7 @@ concordat:
   # Stores a rejection under its Idempotency-Key without the coordinators. Transfers always use two phases.
   one-phase-commit: true
   idempotency:
-    max-wait: 1s
+    max-wait: 0s
     retention: "off"
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702

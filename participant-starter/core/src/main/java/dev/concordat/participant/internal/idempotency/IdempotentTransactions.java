@@ -17,6 +17,7 @@ public final class IdempotentTransactions implements KeyedTransactions {
 
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 200;
+    private static final Duration COMMIT_WAIT = Duration.ofSeconds(1);
 
     private final KeyDatabase database;
     private final ExactJson json;
@@ -28,7 +29,7 @@ public final class IdempotentTransactions implements KeyedTransactions {
         if (maxWait != null && maxWait.isNegative()) {
             throw new InvalidSettingException(
                     "concordat.idempotency.max-wait is negative.",
-                    "Set it to a duration such as 2s, or to 0s not to wait.");
+                    "Set it to a duration such as 2s, or to 0s not to wait for a running call.");
         }
         this.database = database;
         this.json = json;
@@ -61,9 +62,7 @@ public final class IdempotentTransactions implements KeyedTransactions {
                 return attempt.replay(row);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(timeout) >= 0
-                    || (maxWait != null && waited.compareTo(maxWait) >= 0)
-                    || !pause(pause)) {
+            if (waited.compareTo(timeout) >= 0 || exceedsMaxWait(waited, call, row) || !pause(pause)) {
                 if (row == null) {
                     throw new CannotAcquireLockException(
                             "Could not claim the idempotency key, because its row is locked. Retry with the same key");
@@ -72,6 +71,14 @@ public final class IdempotentTransactions implements KeyedTransactions {
                 throw new IdempotencyKeyInUseException(row.transaction(), call.operation());
             }
         }
+    }
+
+    /** A call that is committing is awaited briefly in any case, because its client may already have the response. */
+    private boolean exceedsMaxWait(Duration waited, KeyedCall call, KeyTable.@Nullable Row row) {
+        return maxWait != null
+                && waited.compareTo(maxWait) >= 0
+                && (waited.compareTo(COMMIT_WAIT) >= 0
+                        || (row != null && database.store().isRunning(call, row.transaction())));
     }
 
     /** Returns false if the thread was interrupted. */

@@ -124,13 +124,21 @@ final class KeyTable {
                 && deleteUnlessLocked(jdbc, id, row.transaction());
     }
 
+    /** Whether the transaction still has its claim, and has neither written its result nor failed. */
+    boolean isRunning(KeyedCall call, TransactionId transaction) {
+        return transactions.independently(jdbc -> tryLockClaim(jdbc, id(call), transaction)
+                && find(jdbc, marker(transaction)).isEmpty());
+    }
+
     private boolean deleteUnlessLocked(JdbcTemplate jdbc, String id, TransactionId transaction) {
-        return !jdbc.queryForList(
-                                "select id from " + table + OWN_CLAIM + " for update skip locked",
-                                id,
-                                transaction.value())
-                        .isEmpty()
+        return tryLockClaim(jdbc, id, transaction)
                 && jdbc.update("delete from " + table + OWN_CLAIM, id, transaction.value()) == 1;
+    }
+
+    private boolean tryLockClaim(JdbcTemplate jdbc, String id, TransactionId transaction) {
+        return !jdbc.queryForList(
+                        "select id from " + table + OWN_CLAIM + " for update skip locked", id, transaction.value())
+                .isEmpty();
     }
 
     private Optional<Row> find(JdbcTemplate jdbc, String id) {
@@ -177,7 +185,7 @@ final class KeyTable {
         }
     }
 
-    /** Locks by primary key only, because InnoDB would lock the gaps of a range, into which new claims are inserted. */
+    /** Locks by primary key only, as calls do, so that it cannot deadlock with them on the index. */
     private int purgeBatch(JdbcTemplate jdbc, Duration retention) {
         String expired = dialect.olderThan(Long.toString(retention.toMillis())) + " and (result is not null or "
                 + dialect.olderThan("timeout_ms") + ")";
