@@ -2,11 +2,14 @@ package dev.concordat.verification.boot35;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -19,7 +22,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Optional;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -35,6 +43,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.client.GrpcChannelFactory;
+import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -120,6 +129,38 @@ class TestKitTest {
                 .containsExactly("book");
     }
 
+    @Test
+    void retryWithAnIdempotencyKeyReturnsTheFirstResponse(
+            @Autowired ConcordatTester concordat, @Autowired Shop shop, @Autowired JdbcClient jdbc) {
+        concordat.loseNextCommitResponse();
+        assertThatThrownBy(() -> shop.addOnce("book")).isInstanceOf(UnknownOutcomeException.class);
+
+        assertThat(shop.addOnce("book")).isEqualTo(Receipt.response("book"));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        jdbc.sql("select item from orders").query(String.class).list())
+                .containsExactly("book"));
+        assertThat(concordat.transactions()).hasSize(1);
+    }
+
+    @Test
+    void rejectsAnIdempotencyKeyOnAGrpcMethod(@Autowired ApplicationContext context) {
+        assertThatThrownBy(() -> context.getAutowireCapableBeanFactory().createBean(KeyedGrpcService.class))
+                .hasMessageContaining("send nothing to its StreamObserver");
+    }
+
+    static class KeyedGrpcService {
+        @GlobalTransactional(idempotencyKey = "#item")
+        public void add(String item, StreamObserver<String> response) {}
+    }
+
+    record Receipt(Optional<String> item, OffsetDateTime at) {
+        static ResponseEntity<List<Receipt>> response(String item) {
+            return ResponseEntity.status(201)
+                    .header("Location", "/orders/1")
+                    .body(List.of(new Receipt(Optional.of(item), OffsetDateTime.parse("2026-01-01T10:00:00+05:30"))));
+        }
+    }
+
     @SpringBootConfiguration
     @EnableAutoConfiguration
     @RestController
@@ -144,6 +185,13 @@ class TestKitTest {
                         response.onCompleted();
                     }))
                     .build();
+        }
+
+        @GlobalTransactional(idempotencyKey = "'order:' + #item")
+        @Transactional
+        public ResponseEntity<List<Receipt>> addOnce(String item) {
+            add(item);
+            return Receipt.response(item);
         }
 
         @PostMapping("/orders")

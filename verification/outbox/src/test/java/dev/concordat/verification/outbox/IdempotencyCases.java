@@ -44,6 +44,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,9 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Import;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.Header;
@@ -65,6 +69,10 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.validation.Errors;
+import org.springframework.validation.Validator;
+import org.springframework.web.bind.annotation.RequestHeader;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The behaviour of idempotency keys on every database. */
 @SpringBootTest
@@ -100,7 +108,39 @@ abstract class IdempotencyCases {
 
     record Receipt(int run, OffsetDateTime at) {}
 
-    static class Payments {
+    record Envelope<T>(T content) {}
+
+    /** A form that validates itself. */
+    record Form(int cents) implements Validator {
+        @Override
+        public boolean supports(Class<?> type) {
+            return type == Form.class;
+        }
+
+        @Override
+        public void validate(Object target, Errors errors) {}
+    }
+
+    abstract static class Handler<T> {
+        @GlobalTransactional(idempotencyKey = "#id")
+        public Optional<Envelope<List<? extends T>>> handle(UUID id, Supplier<Optional<T>> work) {
+            return work.get().map(value -> new Envelope<>(List.of(value)));
+        }
+    }
+
+    static class Payments extends Handler<Receipt> {
+        @GlobalTransactional(idempotencyKey = "#id", locks = "'invoice:' + #id")
+        @Transactional
+        public Invoice invoice(String id, Supplier<Invoice> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#headers['idempotency-key']")
+        public ResponseEntity<?> post(
+                @RequestHeader Map<String, String> headers, Object body, Supplier<ResponseEntity<?>> work) {
+            return work.get();
+        }
+
         @GlobalTransactional(idempotencyKey = "#request.id")
         public Receipt pay(Request request, Supplier<Receipt> work) {
             return work.get();
@@ -226,6 +266,17 @@ abstract class IdempotencyCases {
         assertBooked(1);
     }
 
+    @Test
+    void concurrentRetriesTakeOverTheClaimOfACrashedCall() throws Exception {
+        for (int round = 1; round <= 10; round++) {
+            for (Future<Receipt> call : threads.invokeAll(Collections.<Callable<Receipt>>nCopies(8, this::pay))) {
+                assertThat(call.get().run()).isEqualTo(round);
+            }
+            jdbc.update(
+                    "update concordat_idempotency set result = null, timeout_ms = 0 where idempotency_key = ?", key);
+        }
+    }
+
     private void expireClaim() {
         assertThat(onAnotherThread(() ->
                         jdbc.update("update concordat_idempotency set timeout_ms = 0 where idempotency_key = ?", key)))
@@ -317,6 +368,102 @@ abstract class IdempotencyCases {
         assertThat(payments.respond(key, this::book).join())
                 .isEqualTo(payments.respond(key, this::book).join());
         assertBooked(1);
+    }
+
+    @Test
+    void replaysOptionalAndGenericResults() {
+        for (Optional<Receipt> value : List.of(Optional.of(book()), Optional.<Receipt>empty())) {
+            UUID id = UUID.randomUUID();
+
+            assertThat(payments.handle(id, () -> value)).isEqualTo(payments.handle(id, () -> Optional.of(book())));
+        }
+        assertBooked(1);
+    }
+
+    @Test
+    void replaysAnEntityUnlessAPartIsNotLoaded(@Autowired EntityManager entities) {
+        Invoice first = payments.invoice(key, () -> {
+            Invoice invoice = new Invoice();
+            invoice.items.add("book");
+            entities.persist(invoice);
+            return invoice;
+        });
+
+        assertThat(payments.invoice(key, Invoice::new))
+                .usingRecursiveComparison()
+                .isEqualTo(first);
+        assertThatThrownBy(() -> payments.invoice(key + "lazy", () -> entities.find(Invoice.class, first.id)))
+                .isInstanceOf(UnstorableResultException.class);
+    }
+
+    @Test
+    void replaysTheResponsesOfAController() {
+        ProblemDetail problem = ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, "Sold out");
+        problem.setProperty("left", 0);
+        List<ResponseEntity<?>> responses = List.of(
+                ResponseEntity.noContent().build(),
+                ResponseEntity.of(problem).build(),
+                ResponseEntity.ok().contentType(MediaType.APPLICATION_PDF).body(new byte[] {-1, 0}),
+                ResponseEntity.ok("\u4e66 \uD83D\uDE00"),
+                ResponseEntity.ok(new Envelope<>(request)),
+                ResponseEntity.ok(new Envelope<>(List.of(new Envelope<>(7L)))),
+                ResponseEntity.ok(Map.of("status", "paid", "cents", 10)));
+
+        assertThat(responses).allSatisfy(response -> {
+            Map<String, String> headers = Map.of("idempotency-key", key + runs.incrementAndGet());
+            payments.post(headers, request, () -> response);
+            assertThat(payments.post(headers, request, () -> ResponseEntity.ok("ran again")))
+                    .isEqualTo(response);
+        });
+    }
+
+    @Test
+    void ignoresAMapOfAllRequestHeaders() {
+        for (String trace : List.of("first", "second")) {
+            payments.post(
+                    Map.of("idempotency-key", key, "traceparent", trace), request, () -> ResponseEntity.ok(book()));
+        }
+        assertBooked(1);
+    }
+
+    @Test
+    void comparesFormsAndJsonTreesByTheirContent() {
+        JsonMapper json = new JsonMapper();
+        List<IntFunction<Object>> bodies = List.of(Form::new, cents -> json.readTree("{\"cents\":[" + cents + "]}"));
+
+        assertThat(bodies).allSatisfy(body -> {
+            Map<String, String> headers = Map.of("idempotency-key", key + runs.incrementAndGet());
+            IntFunction<Object> post =
+                    cents -> payments.post(headers, body.apply(cents), () -> ResponseEntity.ok(book()));
+            assertThat(post.apply(1)).isEqualTo(post.apply(1));
+            assertThatThrownBy(() -> post.apply(2)).isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
+    void storesTheKeyOfAConversationThatOnlyReads() {
+        for (int i = 0; i < 2; i++) {
+            template.execute(once.withPrepare(Prepare.ON_REQUEST), tx -> {
+                work.readOnly(() -> jdbc.queryForList("select run from payments"));
+                return runs.incrementAndGet();
+            });
+        }
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void keyIsFreeAfterACaughtLocalRollback() {
+        Runnable failing = () -> {
+            throw new IllegalStateException("after " + book());
+        };
+
+        assertThatThrownBy(() -> payments.pay(request, () -> {
+                    assertThatThrownBy(() -> work.local(failing)).hasMessageStartingWith("after");
+                    return new Receipt(0, OffsetDateTime.parse("2026-01-01T10:00:00Z"));
+                }))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        pay();
+        assertBooked(2);
     }
 
     @Test

@@ -14,5 +14,11 @@ class MariaDbIdempotencyIT extends IdempotencyCases {
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
         Shop.use(DATABASE, registry);
+        if (MySqlServer.shared().isMariaDb()) {
+            // The default since MariaDB 11.6.2.
+            registry.add("spring.datasource.hikari.connection-init-sql", () -> "set innodb_snapshot_isolation = on");
+        } else {
+            registry.add("spring.datasource.hikari.data-source-properties.characterEncoding", () -> "ISO-8859-1");
+        }
     }
 }

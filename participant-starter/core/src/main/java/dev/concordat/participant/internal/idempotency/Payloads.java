@@ -40,7 +40,7 @@ final class Payloads {
             "org.springframework.messaging.",
             "org.springframework.http.HttpHeaders",
             "org.springframework.ui.",
-            "org.springframework.validation.",
+            "org.springframework.validation.Errors",
             "org.springframework.web.context.",
             "org.springframework.web.util.UriBuilder");
 

@@ -1,7 +1,10 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.json.ValueComparison;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Derives the type as which a result is read. A wrong guess is harmless, because each result is read back and compared. */
 final class RuntimeTypes {
@@ -23,7 +27,7 @@ final class RuntimeTypes {
 
     private RuntimeTypes() {}
 
-    /** Returns the value's class name, followed for a container by the description that its elements share. */
+    /** Returns the value's class name, followed for each type parameter by the description that its values share. */
     static List<String> describe(Object value) {
         return classes(value, 0).map(Class::getName).toList();
     }
@@ -41,10 +45,33 @@ final class RuntimeTypes {
         if (value instanceof Collection<?> elements) {
             return container(containerClass(elements, value instanceof Set ? Set.class : List.class), depth, elements);
         }
-        return Stream.of(
-                value instanceof Enum<?> constant
-                        ? constant.getDeclaringClass()
-                        : PersistenceContexts.HIBERNATE ? Hibernate.getClass(value) : value.getClass());
+        Class<?> type = value instanceof Enum<?> constant
+                ? constant.getDeclaringClass()
+                : PersistenceContexts.HIBERNATE ? Hibernate.getClass(value) : value.getClass();
+        return container(
+                type,
+                depth,
+                Stream.of(type.getTypeParameters())
+                        .map(variable -> valuesOf(variable, value))
+                        .toArray(Collection<?>[]::new));
+    }
+
+    /** Returns the contents of the fields whose type is the variable, or a collection of it. */
+    private static Collection<?> valuesOf(Type variable, Object owner) {
+        List<@Nullable Object> values = new ArrayList<>();
+        ReflectionUtils.doWithFields(
+                owner.getClass(),
+                field -> {
+                    if (field.getGenericType().equals(variable)) {
+                        values.add(field.get(owner));
+                    } else if (field.get(owner) instanceof Collection<?> elements
+                            && field.getGenericType() instanceof ParameterizedType generic
+                            && List.of(generic.getActualTypeArguments()).contains(variable)) {
+                        values.addAll(elements);
+                    }
+                },
+                ValueComparison::holdsData);
+        return values;
     }
 
     /** The caller may have declared any class that it can instantiate. */
@@ -74,7 +101,7 @@ final class RuntimeTypes {
     private static int parameterCount(Class<?> type) {
         int expected = Map.class.isAssignableFrom(type)
                 ? 2
-                : type == Optional.class || Collection.class.isAssignableFrom(type) ? 1 : 0;
+                : Collection.class.isAssignableFrom(type) ? 1 : type.getTypeParameters().length;
         return type.getTypeParameters().length == expected ? expected : 0;
     }
 

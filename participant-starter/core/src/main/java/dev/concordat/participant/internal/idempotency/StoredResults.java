@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.json.Json;
 import java.lang.reflect.Type;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.ResponseEntity;
@@ -30,6 +34,7 @@ record StoredResults(
         @Nullable ClassLoader loader) {
 
     private static final int MAX_LENGTH = 1 << 20;
+    private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
     private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
 
     /**
@@ -49,7 +54,7 @@ record StoredResults(
     record ResponseHead(int status, Map<String, List<String>> headers) {}
 
     static String writeException(Throwable thrown) {
-        return Json.wire().write(new Content(null, null, null, thrown.getClass().getName()));
+        return toAscii(new Content(null, null, null, thrown.getClass().getName()));
     }
 
     String write(TransactionId transaction, @Nullable Object result) {
@@ -60,7 +65,7 @@ record StoredResults(
             value = Responses.body(value);
         }
         if (value == null) {
-            return Json.wire().write(new Content(null, null, response, null));
+            return toAscii(new Content(null, null, response, null));
         }
         List<String> type =
                 declared == null || (response != null && valueType(null, true).equals(Object.class))
@@ -78,7 +83,17 @@ record StoredResults(
                     "exceeds " + MAX_LENGTH + " characters of JSON. Store the data in a table and return its id",
                     null);
         }
-        return Json.wire().write(new Content(text, type, response, null));
+        return toAscii(new Content(text, type, response, null));
+    }
+
+    /** Escapes other characters, which a connection that does not use UTF-8 would replace silently. */
+    private static String toAscii(Content content) {
+        return NOT_ASCII
+                .matcher(Json.wire().write(content))
+                .replaceAll(match -> Matcher.quoteReplacement(match.group()
+                        .chars()
+                        .mapToObj(unit -> "\\u" + HexFormat.of().toHexDigits((char) unit))
+                        .collect(Collectors.joining())));
     }
 
     @Nullable

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +41,18 @@ record KeyExpression(Method method, String operation, ResolvableType resultType,
             "org.springframework.messaging.handler.annotation.Header",
             "org.springframework.messaging.handler.annotation.Headers");
 
+    private static final String REQUEST_HEADER = "org.springframework.web.bind.annotation.RequestHeader";
+    private static final String GRPC_RESPONSE = "io.grpc.stub.StreamObserver";
+
     /** Returns null if the annotation has no key. A malformed expression stops the start. */
     static @Nullable KeyExpression parse(GlobalTransactional annotation, Method method, Class<?> type) {
         if (annotation.idempotencyKey().isEmpty()) {
             return null;
+        }
+        if (Stream.of(method.getParameterTypes()).map(Class::getName).anyMatch(GRPC_RESPONSE::equals)) {
+            throw new IllegalStateException(
+                    method + " cannot have an idempotency key, because a repeated call would"
+                            + " send nothing to its StreamObserver. Move the key to a method of another bean that returns the result");
         }
         try {
             SpelExpression expression = new SpelExpressionParser().parseRaw(annotation.idempotencyKey());
@@ -77,7 +86,7 @@ record KeyExpression(Method method, String operation, ResolvableType resultType,
         @Nullable Object[] compared = arguments.clone();
         MethodParameter[] parameters = new AnnotatedMethod(method).getMethodParameters();
         for (int i = 0; i < parameters.length; i++) {
-            if (HEADERS.stream().anyMatch(MergedAnnotations.from(parameters[i].getParameterAnnotations())::isPresent)) {
+            if (variesBetweenAttempts(parameters[i])) {
                 compared[i] = null;
             }
         }
@@ -87,6 +96,13 @@ record KeyExpression(Method method, String operation, ResolvableType resultType,
         } catch (ExpressionException e) {
             throw invalid(method, e);
         }
+    }
+
+    /** A map of all HTTP headers includes trace ids and tokens. */
+    private static boolean variesBetweenAttempts(MethodParameter parameter) {
+        MergedAnnotations annotations = MergedAnnotations.from(parameter.getParameterAnnotations());
+        return HEADERS.stream().anyMatch(annotations::isPresent)
+                || (annotations.isPresent(REQUEST_HEADER) && Map.class.isAssignableFrom(parameter.getParameterType()));
     }
 
     /** Kafka's headers are bytes. ISO 8859-1 keeps ASCII ids readable, and different bytes different. */

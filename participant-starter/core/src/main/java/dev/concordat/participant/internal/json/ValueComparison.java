@@ -162,7 +162,10 @@ public final class ValueComparison {
         boolean mayBeCache = Modifier.isTransient(field.getModifiers())
                 || (ClassUtils.isAssignable(int.class, field.getType())
                         && field.getName().toLowerCase(Locale.ROOT).contains("hash"));
-        return mayBeCache && value.equals(copy)
+        // The getter derives a missing title from the status.
+        boolean mayBeDerived = field.getName().equals("title")
+                && field.getDeclaringClass().getName().equals("org.springframework.http.ProblemDetail");
+        return (mayBeCache || mayBeDerived) && value.equals(copy)
                 ? Optional.empty()
                 : compare(
                         path + "." + field.getName(),
