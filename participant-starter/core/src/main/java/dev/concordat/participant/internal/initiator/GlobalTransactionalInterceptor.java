@@ -73,11 +73,16 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
         Object execute(
                 GlobalTransactionTemplate template, GlobalTransactionOptions options, @Nullable KeyExpression key)
                 throws Throwable {
-            GlobalTransactionCallback<@Nullable Object, Throwable> callback = this::proceed;
+            GlobalTransactionCallback<@Nullable Object, Throwable> callback =
+                    transaction -> proceed(transaction, key != null);
             try {
-                return template.<@Nullable Object, Throwable>execute(
+                Object result = template.<@Nullable Object, Throwable>execute(
                         options,
                         key == null ? callback : new KeyedTransactions.TypedCallback<>(key.resultType(), callback));
+                if (key != null) {
+                    ManualAcknowledgments.acknowledge(call);
+                }
+                return result;
             } catch (Throwable thrown) {
                 if (thrown.equals(failure)) {
                     return failedFuture;
@@ -86,12 +91,12 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
             }
         }
 
-        private @Nullable Object proceed(@Nullable GlobalTransaction transaction) throws Throwable {
+        private @Nullable Object proceed(@Nullable GlobalTransaction transaction, boolean keyed) throws Throwable {
             BranchScope.current()
                     .filter(scope -> !scope.equals(callerScope))
                     .flatMap(BranchScope::onePhase)
                     .ifPresent(state -> state.setInitiatingCall(call));
-            Object result = call.proceed();
+            Object result = keyed ? ManualAcknowledgments.proceed(call) : call.proceed();
             if (transaction == null || result == null) {
                 return result;
             }
