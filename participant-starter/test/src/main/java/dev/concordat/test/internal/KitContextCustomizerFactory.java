@@ -10,6 +10,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
@@ -27,6 +28,19 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
         return annotation == null ? null : new Customizer(annotation.stubbedCallees(), annotation.stubbedBrokers());
     }
 
+    /** Names a participant that has no name. It checks on each lookup, because dynamic properties are added later. */
+    private static PropertySource<Object> defaultName(ConfigurableEnvironment environment) {
+        return new PropertySource<>("concordatTestDefaults") {
+            @Override
+            public @Nullable Object getProperty(String key) {
+                return key.equals("concordat.participant.name")
+                                && !environment.containsProperty("spring.application.name")
+                        ? "application"
+                        : null;
+            }
+        };
+    }
+
     /** A record, because its equality is part of the key under which Spring caches the context. */
     private record Customizer(boolean stubbedCallees, boolean stubbedBrokers) implements ContextCustomizer {
 
@@ -37,11 +51,8 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
             properties.put("concordat.enabled", "true");
             properties.put("concordat.participant.delivery", "auto");
             properties.put("concordat.coordinator.service", "");
-            if (!environment.containsProperty("spring.application.name")
-                    && !environment.containsProperty("concordat.participant.name")) {
-                properties.put("concordat.participant.name", "application");
-            }
             environment.getPropertySources().addFirst(new MapPropertySource("concordatTest", properties));
+            environment.getPropertySources().addLast(defaultName(environment));
 
             AnnotatedBeanDefinitionReader reader =
                     new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);
