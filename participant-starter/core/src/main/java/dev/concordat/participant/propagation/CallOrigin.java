@@ -34,8 +34,18 @@ final class CallOrigin {
                 .or(() -> BranchScope.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));
     }
 
-    /** Opens one attempt, like {@link OutgoingCalls#open(URI, String)}. */
-    Optional<LenientCall> open(URI address, @Nullable String existingHeader) {
+    /** Returns whether this is the context of the current thread. */
+    boolean isCurrent() {
+        return BranchScope.current().filter(scope::equals).isPresent();
+    }
+
+    /** Opens one attempt, like {@link OutgoingCalls#open(URI, String)}; {@code existingMarker} is its read-only header. */
+    Optional<LenientCall> open(URI address, @Nullable String existingHeader, @Nullable String existingMarker) {
+        if (existingMarker != null && scope.snapshot().isPresent() && calls.isUnlisted(address)) {
+            // An outer client has matched the service name, which a load balancer has replaced with this address.
+            return SnapshotCall.open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs())
+                    .map(call -> wrap(call, address, null));
+        }
         // Not rejected here, because the server may not be a participant.
         return stray
                 ? openReadOnly(address, STRAY)
@@ -80,7 +90,7 @@ final class CallOrigin {
         if (tracked != null) {
             return tracked.begin();
         }
-        if (stray || BranchScope.current().filter(scope::equals).isPresent()) {
+        if (stray || isCurrent()) {
             return () -> {};
         }
         return scope.branches().isSealed() ? BranchScope.bindNone() : ContextSnapshot.beginTaskIn(scope);

@@ -59,20 +59,25 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     }
 
     /** Records all attempts, and returns the exception that replaces the call's result, if any. */
-    synchronized Optional<BranchRefusedException> close(Status status, Metadata trailers) {
+    synchronized Optional<BranchRefusedException> close(Status status, boolean fromParticipant, Metadata trailers) {
         closed = true;
         if (attempts.isEmpty()) {
             // Nothing was sent, so an error says nothing about the server.
             int code = GrpcMapping.httpStatus(status);
-            respond(first, code == FAILED ? Problem.UNAVAILABLE : code, trailers);
+            respond(first, code == FAILED ? Problem.UNAVAILABLE : code, fromParticipant, trailers);
         }
         Optional<Attempt> winner = refusal == null ? winner(status, trailers) : Optional.empty();
         for (Attempt attempt : attempts) {
             Metadata received = attempt.trailers;
             Status own = attempt.status;
             if (received != null) {
-                boolean discarded = own.isOk() && !(status.isOk() && winner.equals(Optional.of(attempt)));
-                respond(attempt.call, discarded ? FAILED : GrpcMapping.httpStatus(own), received);
+                boolean won = winner.equals(Optional.of(attempt));
+                boolean discarded = own.isOk() && !(status.isOk() && won);
+                respond(
+                        attempt.call,
+                        discarded ? FAILED : GrpcMapping.httpStatus(own),
+                        fromParticipant && won,
+                        received);
             } else if (attempt.unprocessed || (winner.isPresent() && own.getCode() == Status.Code.CANCELLED)) {
                 attempt.call.abandon();
             } else {
@@ -82,6 +87,11 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
             }
         }
         return Optional.ofNullable(refusal);
+    }
+
+    /** Fails a consistent read whose call did not reach the holder. An enlisted call is already recorded as failed. */
+    void onHolderNotReached(Status status) {
+        first.onNoResponse(String.valueOf(status.getDescription()));
     }
 
     /** Falls back to the last success, in case another interceptor has replaced the trailers. */
@@ -94,9 +104,9 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
                         .reduce((earlier, later) -> later));
     }
 
-    private void respond(LenientCall call, int status, Metadata trailers) {
+    private void respond(LenientCall call, int status, boolean fromParticipant, Metadata trailers) {
         try {
-            call.onResponse(status, name -> GrpcMapping.values(trailers, name));
+            call.onResponse(status, fromParticipant, name -> GrpcMapping.values(trailers, name));
         } catch (BranchRefusedException e) {
             refusal = e;
         }

@@ -38,7 +38,8 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         Optional<CallOrigin> origin = CallOrigin.current(calls);
-        if (origin.isEmpty() || options.getOption(PROPAGATED)) {
+        boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        if ((origin.isEmpty() && unary) || options.getOption(PROPAGATED)) {
             return next.newCall(method, options);
         }
         String authority = Objects.requireNonNullElseGet(options.getAuthority(), next::authority);
@@ -47,11 +48,17 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
             return next.newCall(method, options);
         }
         CallOptions marked = options.withOption(PROPAGATED, true);
-        return method.getType() == MethodDescriptor.MethodType.UNARY
-                ? new GrpcUnaryCall<>(
-                        origin.get(),
-                        address,
-                        attempts -> next.newCall(method, marked.withStreamTracerFactory(attempts)))
-                : new GrpcStreamingCall<>(origin.get(), address, next.newCall(method, marked));
+        if (unary) {
+            return new GrpcUnaryCall<>(
+                    origin.orElseThrow(),
+                    address,
+                    attempts -> next.newCall(method, marked.withStreamTracerFactory(attempts)));
+        }
+        ClientCall<Q, R> stream = next.newCall(method, marked);
+        if (origin.isPresent()) {
+            stream = new GrpcStreamingCall<>(
+                    origin.get(), address, method.getType().serverSendsOneMessage(), stream);
+        }
+        return new GrpcStreamGuard<>(origin.orElse(null), calls.servers(), address, stream);
     }
 }

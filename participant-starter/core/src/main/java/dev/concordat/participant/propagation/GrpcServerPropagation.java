@@ -11,9 +11,11 @@ import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.RefusalLog;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -64,24 +66,45 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
         try {
             opened = JOINED.get() ? Optional.empty() : open(call.getMethodDescriptor(), headers);
         } catch (CallRejectedException e) {
-            Metadata trailers = new Metadata();
-            GrpcMapping.replace(
-                    trailers,
-                    Map.of(
-                            BranchesHeader.NAME,
-                            "",
-                            GrpcMapping.PROBLEM,
-                            e.problem().slug()));
-            call.close(GrpcMapping.status(e.problem()), trailers);
-            return new ServerCall.Listener<>() {};
+            return reject(call, e.problem(), BranchesHeader.NAME, "");
         }
         if (opened.isEmpty()) {
-            return new PlainCallListener<>(next.startCall(call, headers));
+            return new PlainCallListener<>(next.startCall(markStream(call), headers));
+        }
+        Optional<SnapshotHeader> snapshot = opened.get().scope().snapshot();
+        Optional<Holder> holder = snapshot.flatMap(calls.get().orElseThrow()::findSnapshotHolder);
+        if (holder.isPresent() && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
+            return reject(
+                    call,
+                    heldElsewhere(holder.get()),
+                    SnapshotHeader.ECHO,
+                    snapshot.orElseThrow().echo());
         }
         return Contexts.interceptCall(
                 Context.current().withValue(JOINED, true), call, headers, (joined, metadata) -> new BranchServerCall<>(
                                 joined, opened.get(), finisher, refusals)
                         .start(next, metadata));
+    }
+
+    private static <Q> ServerCall.Listener<Q> reject(
+            ServerCall<Q, ?> call, Problem problem, String trailer, String value) {
+        Metadata trailers = new Metadata();
+        GrpcMapping.replace(trailers, Map.of(trailer, value, GrpcMapping.PROBLEM, problem.slug()));
+        call.close(GrpcMapping.status(problem), trailers);
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Identifies this server as a participant to the {@link GrpcStreamGuard} of a client that may send more messages. */
+    private static <Q, R> ServerCall<Q, R> markStream(ServerCall<Q, R> call) {
+        if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+            return call;
+        }
+        return new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void sendHeaders(Metadata headers) {
+                super.sendHeaders(GrpcMapping.withMarker(headers));
+            }
+        };
     }
 
     private Optional<IncomingCall> open(MethodDescriptor<?, ?> method, Metadata headers) throws CallRejectedException {
@@ -100,14 +123,18 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
         }
         Optional<Holder> holder = incoming.holderLocator().findOtherHolder(header);
         if (holder.isPresent()) {
-            throw new CallRejectedException(new Problem(
-                    Problem.CONFLICT,
-                    GrpcMapping.HELD_ELSEWHERE,
-                    "Held by another instance",
-                    "instance " + holder.get().instance() + " holds the local transaction of this global transaction"
-                            + " open. Nothing was done. Use a channel that reaches every instance (round_robin), or"
-                            + " route all calls of one transaction to one instance"));
+            throw new CallRejectedException(heldElsewhere(holder.get()));
         }
         return Optional.of(incoming.open(header));
+    }
+
+    private static Problem heldElsewhere(Holder holder) {
+        return new Problem(
+                Problem.CONFLICT,
+                GrpcMapping.HELD_ELSEWHERE,
+                "Held by another instance",
+                "instance " + holder.instance() + " holds the local transaction of this global transaction"
+                        + " open. Nothing was done. Use a channel that reaches every instance (round_robin), or"
+                        + " route all calls of one transaction to one instance");
     }
 }

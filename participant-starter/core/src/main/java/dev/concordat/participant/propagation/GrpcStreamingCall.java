@@ -18,11 +18,14 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final CallOrigin origin;
     private final URI address;
+    private final boolean singleResponse;
+    private boolean responded;
 
-    GrpcStreamingCall(CallOrigin origin, URI address, ClientCall<Q, R> delegate) {
+    GrpcStreamingCall(CallOrigin origin, URI address, boolean singleResponse, ClientCall<Q, R> delegate) {
         super(delegate);
         this.origin = origin;
         this.address = address;
+        this.singleResponse = singleResponse;
     }
 
     @Override
@@ -34,21 +37,55 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
         super.start(
                 new SimpleForwardingClientCallListener<>(listener) {
                     @Override
+                    public void onHeaders(Metadata received) {
+                        if (call.scope().snapshot().isPresent()) {
+                            requireSnapshot(call, received);
+                        }
+                        super.onHeaders(received);
+                    }
+
+                    @Override
                     public void onMessage(R message) {
-                        origin.run(() -> listener.onMessage(message));
+                        deliver(() -> listener.onMessage(message));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        origin.run(() -> listener.onClose(result(call, status, trailers), trailers));
+                        deliver(() -> listener.onClose(result(call, status, trailers), trailers));
                     }
                 },
                 headers);
     }
 
+    /** Makes the decision wait for the response to a complete upload, which may report a rejected write. */
+    @Override
+    public void halfClose() {
+        synchronized (this) {
+            if (singleResponse && !responded && origin.isCurrent()) {
+                origin.track(address);
+            }
+        }
+        super.halfClose();
+    }
+
+    private void deliver(Runnable callback) {
+        synchronized (this) {
+            responded = true;
+        }
+        origin.run(callback);
+    }
+
+    /** Checks the snapshot before the first message, because the application may not read the stream to its end. */
+    private static void requireSnapshot(LenientCall call, Metadata headers) {
+        Status result = result(call, Status.OK, headers);
+        if (!result.isOk()) {
+            throw result.asRuntimeException();
+        }
+    }
+
     private static Status result(LenientCall call, Status status, Metadata trailers) {
         try {
-            call.onResponse(GrpcMapping.httpStatus(status), name -> GrpcMapping.values(trailers, name));
+            call.onResponse(GrpcMapping.httpStatus(status), false, name -> GrpcMapping.values(trailers, name));
             return status;
         } catch (BranchRefusedException e) {
             return GrpcMapping.aborted(e);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A unary gRPC call during a global transaction. The application receives the response only after its votes are recorded.
- * The request is sent again while it reaches instances that do not hold the conversation, which have done nothing. Thread-safe.
+ * The request is sent again while it reaches instances that do not hold the conversation or snapshot, which have done
+ * nothing. Thread-safe.
  */
 final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
@@ -68,7 +69,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
     }
 
     private LenientCall open() {
-        return origin.open(address, null).orElseThrow();
+        return origin.open(address, null, null).orElseThrow();
     }
 
     private void perform(Consumer<ClientCall<Q, R>> operation) {
@@ -126,6 +127,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
         private final GrpcAttempts attempts;
         private final int sends;
         private final List<Runnable> withheld = new ArrayList<>();
+        private boolean fromParticipant;
 
         Response(Listener<R> listener, Metadata requestHeaders, GrpcAttempts attempts, int sends) {
             this.listener = listener;
@@ -141,6 +143,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onHeaders(Metadata headers) {
+            fromParticipant = GrpcMapping.hasMarker(headers);
             withheld.add(() -> listener.onHeaders(headers));
         }
 
@@ -151,14 +154,17 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            Optional<BranchRefusedException> refusal = attempts.close(status, trailers);
+            Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers);
+            boolean heldElsewhere = !status.isOk()
+                    && GrpcMapping.HELD_ELSEWHERE.equals(GrpcMapping.value(trailers, GrpcMapping.PROBLEM));
             if (refusal.isPresent()) {
                 fail(refusal.get(), trailers);
-            } else if (!status.isOk()
-                    && sends < MAX_SENDS
-                    && GrpcMapping.HELD_ELSEWHERE.equals(GrpcMapping.value(trailers, GrpcMapping.PROBLEM))) {
+            } else if (heldElsewhere && sends < MAX_SENDS) {
                 sequence.execute(context.wrap(this::sendAgain));
             } else {
+                if (heldElsewhere) {
+                    attempts.onHolderNotReached(status);
+                }
                 origin.run(() -> listener.onClose(deliver(status), trailers));
             }
         }

@@ -14,7 +14,7 @@ final class KnownServers {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownServers.class);
 
-    /** What the responses from one host and port have shown. */
+    /** What the responses from one route or server have shown. */
     enum Kind {
         PARTICIPANT,
         NOT_A_PARTICIPANT,
@@ -22,23 +22,33 @@ final class KnownServers {
     }
 
     private final ExpiringCache<String, Kind> kinds;
+    private final ExpiringCache<String, Kind> routeKinds;
     private final ExpiringCache<String, Boolean> warned;
 
     KnownServers(int maxSize, Duration ttl, LongSupplier nanoClock) {
         kinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
+        routeKinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
         warned = new ExpiringCache<>(maxSize, ttl, nanoClock);
     }
 
+    /** Prefers the responses of the same route, because a gateway may serve participants and other servers. */
     Kind kindOf(URI address) {
-        return kinds.get(key(address)).orElse(Kind.UNKNOWN);
+        return routeKinds.get(route(address)).or(() -> kinds.get(key(address))).orElse(Kind.UNKNOWN);
+    }
+
+    /** Returns whether a participant has responded on this route. */
+    boolean hasParticipated(URI address) {
+        return routeKinds.get(route(address)).orElse(Kind.UNKNOWN) == Kind.PARTICIPANT;
     }
 
     void recordParticipant(URI address) {
         kinds.put(key(address), Kind.PARTICIPANT);
+        routeKinds.put(route(address), Kind.PARTICIPANT);
     }
 
     void recordMissingBranchList(URI address) {
         kinds.putIfAbsent(key(address), Kind.NOT_A_PARTICIPANT);
+        routeKinds.putIfAbsent(route(address), Kind.NOT_A_PARTICIPANT);
         if (warned.putIfAbsent(key(address), true)) {
             LOG.warn(
                     "A server on a listed host responded without Concordat-Branches, so it does not participate and"
@@ -56,6 +66,23 @@ final class KnownServers {
                     CallTarget.of(address),
                     cause.detail());
         }
+    }
+
+    void warnStreamOpenedOutside(URI address) {
+        if (warned.putIfAbsent(address.toString(), true)) {
+            LOG.warn(
+                    "A global transaction sent a message on a gRPC stream that was opened outside it, so the server's"
+                            + " writes are not atomic. Write with unary calls, or send in"
+                            + " GlobalTransactionContext.outside(...), target={}",
+                    CallTarget.of(address));
+        }
+    }
+
+    /** Returns the server and the first path segment, which in gRPC is the service. */
+    private static String route(URI address) {
+        String path = CallTarget.of(address).path();
+        int end = path.indexOf('/', 1);
+        return key(address) + (end < 0 ? path : path.substring(0, end));
     }
 
     private static String key(URI address) {

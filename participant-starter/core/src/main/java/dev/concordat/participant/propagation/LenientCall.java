@@ -36,8 +36,12 @@ record LenientCall(
         return Map.of(call.headerName(), call.headerReportingRedirects());
     }
 
-    /** Records the response, like {@link OutgoingCall#onResponse}. */
-    void onResponse(int status, Function<String, List<String>> headers) {
+    /**
+     * Records the response, like {@link OutgoingCall#onResponse}.
+     *
+     * @param fromParticipant whether the response has the participant marker, so that it must have a branch list
+     */
+    void onResponse(int status, boolean fromParticipant, Function<String, List<String>> headers) {
         List<String> aborts = headers.apply(AbortHeader.NAME);
         if (onWrite != null && !aborts.isEmpty()) {
             String detail =
@@ -47,7 +51,7 @@ record LenientCall(
             throw new BranchRefusedException(scope.transaction(), detail, null);
         }
         if (call.isEnlisted() && aborts.isEmpty() && !calls.acceptsStubs()) {
-            if (headers.apply(BranchesHeader.NAME).isEmpty()) {
+            if (!fromParticipant && headers.apply(BranchesHeader.NAME).isEmpty()) {
                 onMissingBranchList(status);
                 return;
             }

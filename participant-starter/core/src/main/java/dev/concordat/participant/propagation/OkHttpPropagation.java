@@ -2,6 +2,8 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.ParticipantMarker;
+import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.util.Collections;
@@ -82,7 +84,10 @@ public final class OkHttpPropagation {
     private Response exchange(Interceptor.Chain chain) throws IOException {
         Request request = chain.request();
         Optional<LenientCall> opened = originOf(chain.call())
-                .flatMap(origin -> origin.open(request.url().uri(), request.header(TransactionHeader.NAME)));
+                .flatMap(origin -> origin.open(
+                        request.url().uri(),
+                        request.header(TransactionHeader.NAME),
+                        request.header(ReadOnlyHeader.NAME)));
         if (opened.isEmpty()) {
             return chain.proceed(request);
         }
@@ -98,7 +103,10 @@ public final class OkHttpPropagation {
             throw e;
         }
         try {
-            call.onResponse(response.code(), response::headers);
+            call.onResponse(
+                    response.code(),
+                    ParticipantMarker.isIn(response.headers(ParticipantMarker.NAME)),
+                    response::headers);
             return response;
         } catch (RuntimeException e) {
             response.close();

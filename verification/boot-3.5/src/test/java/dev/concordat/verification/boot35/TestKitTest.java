@@ -31,6 +31,7 @@ import java.util.Optional;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
+import okhttp3.Response;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +100,10 @@ class TestKitTest {
                 .build();
         GlobalTransactionTemplate global = context.getBean(GlobalTransactionTemplate.class);
         GlobalTransactionCallback<String, IOException> work = transaction -> {
-            context.getBean(OkHttpClient.class).newCall(request).execute().close();
+            try (Response response =
+                    context.getBean(OkHttpClient.class).newCall(request).execute()) {
+                assertThat(response.headers("Vary")).containsExactly("Concordat-Transaction");
+            }
             return ClientCalls.blockingUnaryCall(channel, ADD, CallOptions.DEFAULT, "grpc");
         };
 

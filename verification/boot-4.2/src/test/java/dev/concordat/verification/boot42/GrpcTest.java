@@ -10,8 +10,13 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.Withdrawal;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -23,14 +28,19 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -38,8 +48,10 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -86,8 +98,15 @@ class GrpcTest {
 
     private static final Database DATABASE = SERVER.createDatabase();
     private static final int PORT = Ports.free();
+    private static final AtomicInteger SERVERS = new AtomicInteger();
     private static final GlobalTransactionOptions CONVERSATION =
             GlobalTransactionOptions.DEFAULTS.withPrepare(Prepare.ON_REQUEST);
+    private static final GlobalTransactionOptions SNAPSHOT = GlobalTransactionOptions.DEFAULTS.withSnapshot("stock");
+
+    private final List<Runnable> cleanup = new ArrayList<>();
+
+    @Autowired
+    private GrpcServerPropagation joining;
 
     @Autowired
     private GlobalTransactionTemplate global;
@@ -127,9 +146,11 @@ class GrpcTest {
                 "spring.grpc.server.port",
                 port,
                 "concordat.propagation.hosts",
-                "127.0.0.1",
+                "127.0.0.1,localhost",
                 "concordat.propagation.excluded-hosts",
                 "excluded.test",
+                "concordat.participant.snapshots",
+                true,
                 "concordat.await-completion",
                 "10s");
     }
@@ -151,6 +172,8 @@ class GrpcTest {
     /** A server rolls a canceled call back after the caller has moved on. */
     @AfterEach
     void nothingStaysPrepared() {
+        channel.shutdownNow();
+        cleanup.forEach(Runnable::run);
         await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(() -> jdbc.sql(
                         "select gid from pg_prepared_xacts")
                 .query()
@@ -171,7 +194,7 @@ class GrpcTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"error", "thrown"})
+    @ValueSource(strings = {"error", "thrown", "rolled-back"})
     void aFailedCallLeavesNothing(String item) {
         commit(() -> {
             assertFails(() -> call(channel, item));
@@ -250,15 +273,7 @@ class GrpcTest {
                 .run()) {
             assertThat(other.isRunning()).isTrue();
             Channel second = channelTo(port);
-            AtomicInteger turn = new AtomicInteger();
-            ClientInterceptor roundRobin = new ClientInterceptor() {
-                @Override
-                public <Q, R> ClientCall<Q, R> interceptCall(
-                        MethodDescriptor<Q, R> method, CallOptions options, Channel first) {
-                    return (turn.getAndIncrement() % 2 == 0 ? first : second).newCall(method, options);
-                }
-            };
-            Channel balanced = ClientInterceptors.intercept(channel, roundRobin, propagation);
+            Channel balanced = alternatingWith(second);
 
             String seen = global.execute(CONVERSATION, transaction -> {
                 call(balanced, "held");
@@ -273,14 +288,13 @@ class GrpcTest {
 
     @Test
     void callsAndStreamsOfAConsistentReadSeeItsSnapshot() {
-        GlobalTransactionOptions snapshot = GlobalTransactionOptions.DEFAULTS.withSnapshot("stock");
         Channel excluded = customized(builder -> builder.overrideAuthority("excluded.test"));
-        List<String> counts = global.execute(snapshot, transaction -> {
+        List<String> counts = global.execute(SNAPSHOT, transaction -> {
             call(excluded, "later");
             return List.of(call(channel, "count"), stream(channel, "count").get(0), call(excluded, "count"));
         });
         assertThat(counts).containsExactly("0", "0", "1");
-        assertThatThrownBy(() -> global.execute(snapshot, transaction -> call(channel, "plain")))
+        assertThatThrownBy(() -> global.execute(SNAPSHOT, transaction -> call(channel, "plain")))
                 .hasStackTraceContaining("BranchRefusedException");
         assertThat(items()).containsExactly("later");
     }
@@ -338,7 +352,7 @@ class GrpcTest {
     }
 
     @Test
-    void theTestKitCallsAHandBuiltServer(@Autowired GrpcServerPropagation joining) throws IOException {
+    void theTestKitCallsAHandBuiltServer() throws IOException {
         Server server = ServerBuilder.forPort(0)
                 .addService(stock)
                 .intercept(joining)
@@ -367,6 +381,179 @@ class GrpcTest {
         Channel malformed = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
         assertThatThrownBy(() -> call(malformed, "plain")).hasMessageContaining("INVALID_ARGUMENT");
         assertThat(items()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInProcessChannelPropagates(boolean direct) throws IOException {
+        Channel inProcess = inProcess(server -> (direct ? server.directExecutor() : server).intercept(joining));
+        concordat.abortNextCommit();
+        assertThatThrownBy(() -> commit(() -> call(inProcess, "aborted")))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        commit(() -> {
+            assertFails(() -> call(inProcess, "rolled-back"));
+            call(inProcess, "plain");
+            call(inProcess, "async");
+        });
+        assertThat(items()).containsExactlyInAnyOrder("plain", "async");
+    }
+
+    @Test
+    void aRepeatWithTheSameKeyMakesNoCall() {
+        for (int i = 0; i < 2; i++) {
+            String result = global.execute(
+                    GlobalTransactionOptions.DEFAULTS.withName("add").withIdempotencyKey("once"),
+                    transaction -> call(channel, "plain"));
+            assertThat(result).isEqualTo("added");
+        }
+        assertThat(items()).containsExactly("plain");
+    }
+
+    @Test
+    void aProxyThatRemovesTheTrailersAborts() throws IOException {
+        Channel stripped = inProcess(server -> server.intercept(joining).intercept(GrpcTest::removeTrailers));
+        assertAborts("no-participant", () -> call(stripped, "count"));
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> removeTrailers(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return next.startCall(
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        super.close(status, new Metadata());
+                    }
+                },
+                headers);
+    }
+
+    @Test
+    void theCommitWaitsForTheResponseToAnUpload() {
+        Messages responses = new Messages();
+        commit(() -> upload("count", responses));
+        assertThat(responses.take()).isEqualTo("0");
+
+        Messages rejected = new Messages();
+        assertAborts("streaming-call", () -> upload("plain", rejected));
+        assertThat(rejected.take()).isEqualTo("ABORTED");
+    }
+
+    @Test
+    void aStreamEndsWhenItsHandlerCatchesARejectedWrite() {
+        Messages responses = new Messages();
+        assertAborts("streaming-call", () -> {
+            chat(channel, responses).onNext("plain");
+            assertThat(responses.take()).isEqualTo("ABORTED");
+        });
+    }
+
+    @Test
+    void aTransactionMayNotSendOnAnEarlierStream() {
+        Messages responses = new Messages();
+        StreamObserver<String> requests = chat(channel, responses);
+        Runnable rejected =
+                () -> assertThatThrownBy(() -> requests.onNext("inside")).hasMessageContaining("opened outside");
+        commit(() -> call(channel, "count"));
+        assertAborts("streaming-call", rejected);
+
+        commit(GlobalTransactionContext.outside(() -> requests.onNext("outside")));
+        assertThat(responses.take()).isEqualTo("added");
+        assertThatThrownBy(() -> commit(rejected)).isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThat(items()).containsExactly("outside");
+    }
+
+    @Test
+    void anEarlierStreamToAServerWithoutTheStarterKeepsWorking(CapturedOutput log) throws IOException {
+        Messages responses = new Messages();
+        StreamObserver<String> requests = chat(withoutStarter(), responses);
+        for (String item : List.of("first", "second")) {
+            commit(() -> requests.onNext(item));
+            assertThat(responses.take()).isEqualTo("added");
+        }
+        assertThat(log).containsOnlyOnce("gRPC stream that was opened outside");
+    }
+
+    @Test
+    void aConsistentReadRejectsAnEarlierStream() {
+        Iterator<String> earlier = subscribe(channel);
+        assertThatThrownBy(() -> global.execute(SNAPSHOT, transaction -> earlier.next()))
+                .hasStackTraceContaining("opened outside this consistent read");
+    }
+
+    @Test
+    void aStreamConfirmsTheSnapshotBeforeItsFirstMessage() throws IOException {
+        String first =
+                global.execute(SNAPSHOT, transaction -> subscribe(channel).next());
+        assertThat(first).isEqualTo("first");
+
+        Channel plain = withoutStarter();
+        assertThatThrownBy(() ->
+                        global.execute(SNAPSHOT, transaction -> subscribe(plain).next()))
+                .hasStackTraceContaining("did not confirm the snapshot");
+    }
+
+    /** On MySQL and MariaDB, a snapshot names the only instance that can read it. */
+    @Test
+    void aConsistentReadFindsItsInstance() throws IOException {
+        IncomingCalls holder = new IncomingCalls(new ParticipantName("stock"), scope -> null, Withdrawal.NONE);
+        Channel holding = inProcess(server -> server.intercept(new GrpcServerPropagation(() -> Optional.of(holder))));
+        List<SnapshotHeader.Handle> handles = List.of(new SnapshotHeader.Handle("stock", "handle", holder.instance()));
+        BranchScope read = BranchScope.ofSnapshot(
+                new SnapshotHeader("cut", handles, Duration.ofMinutes(1), false), System::nanoTime);
+        BranchScope.Binding binding = read.bind();
+        try {
+            assertThat(call(alternatingWith(holding), "ping")).isEqualTo("pong");
+            assertThat(read.branches().rollbackOnly()).isEmpty();
+            assertThatThrownBy(() -> call(channel, "ping")).hasMessageContaining("held-elsewhere");
+            assertThat(read.branches().rollbackOnly()).isPresent();
+        } finally {
+            binding.close();
+        }
+    }
+
+    private Channel alternatingWith(Channel second) {
+        AtomicInteger turn = new AtomicInteger();
+        ClientInterceptor roundRobin = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel first) {
+                return (turn.getAndIncrement() % 2 == 0 ? first : second).newCall(method, options);
+            }
+        };
+        return ClientInterceptors.intercept(channel, roundRobin, propagation);
+    }
+
+    private Channel withoutStarter() throws IOException {
+        return inProcess(server -> server.executor(task -> new Thread(GlobalTransactionContext.outside(task)).start()));
+    }
+
+    /** Each server has its own authority, because the starter remembers which ones participate. */
+    private Channel inProcess(Consumer<InProcessServerBuilder> customizer) throws IOException {
+        String name = "localhost:" + SERVERS.incrementAndGet();
+        InProcessServerBuilder server = InProcessServerBuilder.forName(name).addService(stock);
+        customizer.accept(server);
+        cleanup.add(server.build().start()::shutdownNow);
+        ManagedChannel client = InProcessChannelBuilder.forName(name)
+                .overrideAuthority(name)
+                .intercept(propagation)
+                .build();
+        cleanup.add(client::shutdownNow);
+        return client;
+    }
+
+    private void upload(String item, Messages responses) {
+        StreamObserver<String> requests =
+                ClientCalls.asyncClientStreamingCall(channel.newCall(Stock.UPLOAD, CallOptions.DEFAULT), responses);
+        requests.onNext(item);
+        requests.onCompleted();
+    }
+
+    private static StreamObserver<String> chat(Channel target, Messages responses) {
+        return ClientCalls.asyncBidiStreamingCall(target.newCall(Stock.CHAT, CallOptions.DEFAULT), responses);
+    }
+
+    private static Iterator<String> subscribe(Channel target) {
+        return ClientCalls.blockingServerStreamingCall(target, Stock.STREAM, CallOptions.DEFAULT, "endless");
     }
 
     private void commit(Runnable work) {

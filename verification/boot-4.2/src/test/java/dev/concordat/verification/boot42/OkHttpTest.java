@@ -9,19 +9,23 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.propagation.OkHttpBeanPostProcessor;
+import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.OkHttpPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import feign.Client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -32,10 +36,13 @@ import okhttp3.Response;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs an OkHttp 5 bean against a scripted server. */
 class OkHttpTest {
+
+    private static final SnapshotHeader SNAPSHOT = new SnapshotHeader("cut", List.of(), Duration.ofMinutes(1), false);
 
     private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("shop"), false);
     private final BranchScope scope = new BranchScope(
@@ -66,6 +73,12 @@ class OkHttpTest {
                 BranchesHeader.Entry vote =
                         new BranchesHeader.Entry(header.branch(), new ParticipantName("stock"), Vote.PREPARED);
                 exchange.getResponseHeaders().set(BranchesHeader.NAME, new BranchesHeader(List.of(vote)).format());
+            }
+            if (path[1].equals("stripped")) {
+                exchange.getResponseHeaders().set("Vary", "origin, concordat-transaction");
+            }
+            if (path[1].equals("snapshot")) {
+                exchange.getResponseHeaders().set(SnapshotHeader.ECHO, SNAPSHOT.echo());
             }
             exchange.getResponseHeaders().set("Location", "/votes/200");
             if (!path[1].equals("broken")) {
@@ -133,6 +146,78 @@ class OkHttpTest {
         call(client, "/votes/200").execute().close();
         call(client, "/plain/" + status).execute().close();
         assertThat(registry.rollbackOnly()).map(AbortCause::reason).hasValue("lost-call");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, no-participant", "303, lost-call", "500, lost-call"})
+    void aProxyThatRemovesTheBranchListAborts(int status, String reason) throws IOException {
+        call(client, "/stripped/" + status).execute().close();
+        assertThat(registry.rollbackOnly()).map(AbortCause::reason).hasValue(reason);
+    }
+
+    @Test
+    void aServerWithoutTheStarterMayShareAGatewayWithAParticipant() throws IOException {
+        for (String path : List.of("/votes/200", "/plain/200", "/plain/503", "/plain/504")) {
+            call(client, path).execute().close();
+        }
+        assertCommits(1);
+    }
+
+    @Test
+    void onlyTheLastAttemptOfARetryOrAuthenticationCounts() throws IOException {
+        OkHttpClient retrying = client.newBuilder()
+                .addInterceptor(chain -> {
+                    chain.proceed(chain.request()).close();
+                    return chain.proceed(call(client, "/votes/401").request());
+                })
+                .authenticator((route, response) -> call(client, "/votes/200").request())
+                .build();
+        call(retrying, "/votes/500").execute().close();
+        assertCommits(1);
+    }
+
+    @Test
+    void aCallBelowFeignIsOneBranch() throws IOException {
+        callThroughFeign("*", "/votes/200");
+        assertCommits(1);
+    }
+
+    @Test
+    void aConsistentReadBelowFeignNeedsOnlyTheServiceNameListed() throws IOException {
+        BranchScope read = BranchScope.ofSnapshot(SNAPSHOT, System::nanoTime);
+        BranchScope.Binding reading = read.bind();
+        try {
+            callThroughFeign("stock", "/snapshot/200");
+            assertThat(read.branches().rollbackOnly()).isEmpty();
+            assertThatThrownBy(() -> callThroughFeign("stock", "/plain/200")).hasMessageContaining("did not confirm");
+        } finally {
+            reading.close();
+        }
+    }
+
+    /** Replaces the service name with the server's address between Feign and OkHttp, as a load balancer does. */
+    private void callThroughFeign(String listed, String path) throws IOException {
+        OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of(listed), List.of()));
+        OkHttpClient below =
+                new OkHttpPropagation(calls).addTo(new OkHttpClient.Builder()).build();
+        Client balanced = (request, options) -> {
+            Request.Builder sent = call(below, path).request().newBuilder();
+            request.headers().forEach((name, values) -> sent.header(name, String.join(",", values)));
+            try (Response response = below.newCall(sent.build()).execute()) {
+                return feign.Response.builder()
+                        .request(request)
+                        .status(response.code())
+                        .headers(Map.copyOf(response.headers().toMultimap()))
+                        .build();
+            }
+        };
+        new FeignPropagation(calls)
+                .enrich(balanced)
+                .execute(
+                        feign.Request.create(
+                                feign.Request.HttpMethod.GET, "http://stock" + path, Map.of(), null, null, null),
+                        new feign.Request.Options())
+                .close();
     }
 
     private void assertCommits(int branches) {

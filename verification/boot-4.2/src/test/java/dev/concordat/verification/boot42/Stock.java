@@ -23,6 +23,8 @@ class Stock implements BindableService {
 
     static final MethodDescriptor<String, String> ADD = TextMethods.of(MethodType.UNARY, "Stock/Add");
     static final MethodDescriptor<String, String> STREAM = TextMethods.of(MethodType.SERVER_STREAMING, "Stock/Stream");
+    static final MethodDescriptor<String, String> UPLOAD = TextMethods.of(MethodType.CLIENT_STREAMING, "Stock/Upload");
+    static final MethodDescriptor<String, String> CHAT = TextMethods.of(MethodType.BIDI_STREAMING, "Stock/Chat");
 
     final AtomicInteger attempts = new AtomicInteger();
     final Semaphore stalled = new Semaphore(0);
@@ -51,7 +53,38 @@ class Stock implements BindableService {
         return ServerServiceDefinition.builder("Stock")
                 .addMethod(ADD, ServerCalls.asyncUnaryCall(this::handle))
                 .addMethod(STREAM, ServerCalls.asyncServerStreamingCall(this::handle))
+                .addMethod(UPLOAD, ServerCalls.asyncClientStreamingCall(this::upload))
+                .addMethod(CHAT, ServerCalls.asyncBidiStreamingCall(this::chat))
                 .build();
+    }
+
+    private StreamObserver<String> upload(StreamObserver<String> response) {
+        return new Messages() {
+            @Override
+            public void onCompleted() {
+                handle(take(), response);
+            }
+        };
+    }
+
+    /** Acknowledges each message, even if it could not be stored. */
+    private StreamObserver<String> chat(StreamObserver<String> response) {
+        return new Messages() {
+            @Override
+            public void onNext(String item) {
+                try {
+                    insert(item);
+                    response.onNext("added");
+                } catch (RuntimeException e) {
+                    response.onNext("skipped");
+                }
+            }
+
+            @Override
+            public void onCompleted() {
+                response.onCompleted();
+            }
+        };
     }
 
     private void handle(String request, StreamObserver<String> response) {
@@ -66,6 +99,13 @@ class Stock implements BindableService {
                         .query(String.class)
                         .single()));
             case "async" -> executor.execute(add);
+            case "ping" -> respond(response, "pong");
+            case "endless" -> response.onNext("first");
+            case "rolled-back" ->
+                local.executeWithoutResult(status -> {
+                    add.run();
+                    throw new IllegalStateException("planned");
+                });
             case "unseen" -> new Thread(() -> respond(response, "unseen")).start();
             case "nested" -> respond(response, call(self, "hedged"));
             case "locked" -> {

@@ -5,10 +5,10 @@ import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.RefusalLog;
 import dev.concordat.participant.internal.incoming.RefusalResponse;
+import dev.concordat.protocol.SnapshotHeader;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
@@ -37,7 +37,7 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
     private final IncomingCall call;
     private final Executor finisher;
     private final RefusalLog refusals;
-    private final boolean unary;
+    private final boolean singleResponse;
     private final Context context = Context.current();
     private final List<Runnable> withheld = new CopyOnWriteArrayList<>();
     private @Nullable Thread callbackThread;
@@ -52,7 +52,7 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
         this.call = call;
         this.finisher = finisher;
         this.refusals = refusals;
-        this.unary = delegate.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+        this.singleResponse = delegate.getMethodDescriptor().getType().serverSendsOneMessage();
     }
 
     /** Starts the handler. */
@@ -63,7 +63,12 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
 
     @Override
     public void sendHeaders(Metadata headers) {
-        send(() -> super.sendHeaders(headers));
+        Metadata marked = GrpcMapping.withMarker(headers);
+        // The caller of a stream may never read its trailers.
+        call.scope()
+                .snapshot()
+                .ifPresent(snapshot -> GrpcMapping.replace(marked, Map.of(SnapshotHeader.ECHO, snapshot.echo())));
+        send(() -> super.sendHeaders(marked));
     }
 
     @Override
@@ -72,8 +77,11 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
     }
 
     private void send(Runnable part) {
-        if (unary) {
+        if (singleResponse) {
             withheld.add(part);
+        } else if (call.rejectedWrite().isPresent()) {
+            // The handler has caught the rejection, and must not acknowledge the write.
+            close(Status.FAILED_PRECONDITION, new Metadata());
         } else {
             part.run();
         }

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.grpc;
 
+import dev.concordat.participant.internal.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.incoming.Problem;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -14,7 +15,7 @@ public final class GrpcMapping {
     /** The trailer with the last part of a problem's type. */
     public static final String PROBLEM = "concordat-problem";
 
-    /** The problem of a call that reached another instance than the one that holds its conversation. */
+    /** The problem of a call that reached another instance than the one that holds its conversation or snapshot. */
     public static final String HELD_ELSEWHERE = "held-elsewhere";
 
     /** Explains why a streaming call is rejected. */
@@ -53,6 +54,18 @@ public final class GrpcMapping {
         Metadata copy = new Metadata();
         copy.merge(metadata);
         return copy;
+    }
+
+    /** Returns a copy of a response's headers with the {@link ParticipantMarker}. */
+    public static Metadata withMarker(Metadata headers) {
+        Metadata marked = copy(headers);
+        marked.put(key(ParticipantMarker.NAME), ParticipantMarker.VALUE);
+        return marked;
+    }
+
+    /** Returns whether a response's headers have the {@link ParticipantMarker}. */
+    public static boolean hasMarker(Metadata headers) {
+        return ParticipantMarker.isIn(values(headers, ParticipantMarker.NAME));
     }
 
     private static Metadata.Key<String> key(String name) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.IncomingCall;
+import dev.concordat.participant.internal.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.protocol.AbortHeader;
 import jakarta.servlet.ServletResponse;
@@ -92,6 +93,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             return;
         }
         fields.forEach(this::setHeader);
+        if (!ParticipantMarker.isIn(getHeaders(ParticipantMarker.NAME))) {
+            addHeader(ParticipantMarker.NAME, ParticipantMarker.VALUE);
+        }
         // Votes apply to one transaction only: a cached response would report branches that were never prepared.
         setHeader("Cache-Control", "no-store");
     }
