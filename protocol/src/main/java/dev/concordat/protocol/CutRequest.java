@@ -27,7 +27,7 @@ public record CutRequest(
     public static final String ALL = "*";
 
     /** The longest time that a request for a cut or a gate is queued. The response follows within two more seconds. */
-    public static final Duration MAX_WAIT = Duration.ofSeconds(5);
+    public static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     /** One instance of a participant, identified by the channel on which it polls. */
     public record Pin(String participant, String channel) {}

@@ -15,8 +15,11 @@ import org.slf4j.LoggerFactory;
 /** Gives every node access to the leader's cuts. Thread-safe. */
 final class CutRelay {
 
+    /** Small enough that a relayed request ends before the timeout of the relay's stream. */
+    private static final Duration MARGIN = Duration.ofMillis(400);
+
     private static final Duration TIMEOUT =
-            CutRequest.MAX_WAIT.plusMillis(CutPlan.TIMEOUT_MILLIS).plusSeconds(1);
+            CutRequest.MAX_WAIT.plusMillis(CutPlan.TIMEOUT_MILLIS).plus(MARGIN);
     private static final Logger LOGGER = LoggerFactory.getLogger(CutRelay.class);
 
     private final CutRunner runner;
@@ -46,7 +49,7 @@ final class CutRelay {
             if (locally) {
                 return Optional.of(runner.submit(call).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             }
-            byte[] response = relay.send(Json.wire().writeBytes(call), TIMEOUT.plusSeconds(1));
+            byte[] response = relay.send(Json.wire().writeBytes(call), TIMEOUT.plus(MARGIN));
             return response.length == 0
                     ? Optional.empty()
                     : Optional.of(Json.wire().read(response, CutCall.Response.class));

@@ -44,7 +44,7 @@ final class CutScheduler {
     /** Accepts a call, which gets exactly one response. A {@link #step} must follow. */
     void submit(CutCall call, Consumer<Response> respond, long now) {
         switch (call) {
-            case CutCall.Queued queued -> enqueue(new CutWaiter(queued, now, respond));
+            case CutCall.Queued queued -> enqueue(new CutWaiter(queued, now, respond, null));
             case CutCall.Report report ->
                 respond.accept(accept(report.result(), now) ? Response.OK : Response.failed("The cut has ended."));
             case CutCall.OpenGate open -> validateGate(open, respond, now);
@@ -136,15 +136,22 @@ final class CutScheduler {
                     environment.releaseDelayedDeliveries();
                     return true;
                 }
-                case CutFailure failure -> {
-                    if (!failure.temporary() || node.now() - waiter.since() >= CHECK_TIMEOUT_MILLIS) {
-                        queue.remove(waiter);
-                        waiter.fail(failure.reason());
-                    }
-                }
+                case CutFailure failure -> onFailedCheck(waiter, failure, node.now());
             }
         }
         return false;
+    }
+
+    private void onFailedCheck(CutWaiter waiter, CutFailure failure, long now) {
+        Long since = waiter.checkFailingSince();
+        if (!failure.temporary()
+                || waiter.isOverdue(now + EXPIRY_MILLIS)
+                || (since != null && now - since >= CHECK_TIMEOUT_MILLIS)) {
+            queue.remove(waiter);
+            waiter.fail(failure.reason());
+        } else if (since == null) {
+            queue.set(queue.indexOf(waiter), waiter.withCheckFailingSince(now));
+        }
     }
 
     private CutCheck.Result check(CutCall.Queued call, Observation node) {
@@ -207,7 +214,7 @@ final class CutScheduler {
             if (failure.temporary()
                     && !waiter.hasGates()
                     && !waiter.isOverdue(Math.max(now, nextCloseAt) + EXPIRY_MILLIS)) {
-                queue.add(waiter);
+                queue.add(waiter.withCheckFailingSince(null));
             } else {
                 waiter.fail(failure.reason());
             }

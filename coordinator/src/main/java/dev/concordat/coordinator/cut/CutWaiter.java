@@ -2,9 +2,23 @@ package dev.concordat.coordinator.cut;
 
 import dev.concordat.protocol.CutRequest;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** A queued request. {@code since} is its arrival in monotonic milliseconds. */
-record CutWaiter(CutCall.Queued call, long since, Consumer<CutCall.Response> respond) {
+/**
+ * A queued request. Times are monotonic milliseconds.
+ *
+ * @param since its arrival
+ * @param checkFailingSince the first failed check since its last attempt, if any
+ */
+record CutWaiter(
+        CutCall.Queued call,
+        long since,
+        Consumer<CutCall.Response> respond,
+        @Nullable Long checkFailingSince) {
+
+    CutWaiter withCheckFailingSince(@Nullable Long time) {
+        return new CutWaiter(call, since, respond, time);
+    }
 
     boolean isOverdue(long now) {
         return now - since >= CutRequest.MAX_WAIT.toMillis();

@@ -202,6 +202,32 @@ class CutSchedulerTest implements CutEnvironment {
         assertThat(validation.resultNow().failure()).contains("without validation");
     }
 
+    @Test
+    void readerOutlastsThreePausesThatTimeOut() {
+        CompletableFuture<Response> reader = take("a");
+        while (pauses.size() < 3 && !reader.isDone()) {
+            var unused = append(COMMIT);
+            advance(1);
+        }
+        advance(9 * CutPlan.MAX_PAUSE_MILLIS);
+        export();
+
+        assertThat(reader.resultNow().failure()).isNull();
+    }
+
+    @Test
+    void timeInTheQueueDoesNotShortenTheWaitForASlowParticipant() {
+        CompletableFuture<Response> reader = take("a");
+        advance(1);
+        consents.put("poll:a/i1", Consent.NOT_POLLING);
+        advance(CutPlan.TIMEOUT_MILLIS);
+        advance(1_999);
+        consents.clear();
+        export();
+
+        assertThat(reader.resultNow().failure()).isNull();
+    }
+
     private void assertRejectedWithoutAPause(String participant, String cause) {
         CompletableFuture<Response> response = take(participant);
         advance(1);

@@ -25,6 +25,7 @@ public final class SnapshotOrders implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotOrders.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final String WARM_UP = "warm-up";
     private static final int MAX_ERROR = 500;
     private static final int MAX_RESTORE_POINTS = 100;
 
@@ -49,7 +50,17 @@ public final class SnapshotOrders implements AutoCloseable {
         if (source != null && !started.getAndSet(true)) {
             work.repeat("release expired snapshots", INTERVAL, open::expire);
             work.repeat("open the connections for snapshots", INTERVAL, source::warmUp);
+            work.submit("warm up the reports of snapshots", this::warmUpReports);
         }
+    }
+
+    /** The leader ignores the result of an unknown cut. Both sides load their classes now, instead of while writers are paused. */
+    private void warmUpReports() {
+        DatabaseSnapshot snapshot = new DatabaseSnapshot(self.participant(), WARM_UP, WARM_UP, null, null, null);
+        clusters.defaultCluster()
+                .client()
+                .cuts()
+                .report(new CutResult(WARM_UP, self.participant(), List.of(snapshot), List.of(), null));
     }
 
     /** Adds this instance's databases to the request of a read that begins here. */
