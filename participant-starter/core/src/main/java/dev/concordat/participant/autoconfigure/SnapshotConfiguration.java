@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.guard.SnapshotCacheOperations;
 import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcSnapshotSource;
@@ -8,16 +9,21 @@ import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.properties.SnapshotProperties;
 import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import dev.concordat.protocol.CutRequest;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Configures consistent reads. */
@@ -40,6 +46,15 @@ class SnapshotConfiguration {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
         DataSourceRegistry registry = dataSources.getIfAvailable();
         return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatSnapshotCacheOperations")
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static SmartInitializingSingleton concordatSnapshotCacheOperations(ListableBeanFactory beans) {
+        return () -> beans.getBeansOfType(CacheAspectSupport.class, false, false)
+                .values()
+                .forEach(SnapshotCacheOperations::install);
     }
 
     /** Binds the property, because {@code @ConditionalOnProperty} does not take {@code on} or {@code yes} for true. */

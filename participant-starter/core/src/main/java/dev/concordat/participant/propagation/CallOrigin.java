@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class CallOrigin {
 
     /** Returns the current thread's context; empty outside global transactions. */
     static Optional<CallOrigin> current(OutgoingCalls calls) {
+        SnapshotGuard.failSubmittersOfTask();
         return BranchScope.current()
                 .map(scope -> new CallOrigin(calls, scope, false))
                 .or(() -> BranchScope.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));

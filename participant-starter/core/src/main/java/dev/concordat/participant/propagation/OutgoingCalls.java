@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.CommonPoolTasks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
@@ -80,6 +81,9 @@ public final class OutgoingCalls {
     /** Like {@link #open(URI, String)}, for a scope that is not bound to the current thread. */
     public Optional<OutgoingCall> open(@Nullable BranchScope scope, URI address, @Nullable String existingHeader) {
         if (scope == null) {
+            if (CommonPoolTasks.mayHaveSubmitter() && !isExcluded(address)) {
+                SnapshotGuard.failSubmittersOfTask();
+            }
             return BranchScope.strayThreadOrigin().flatMap(origin -> openOnStrayThread(origin, address));
         }
         if (isOpen(scope, existingHeader)) {

@@ -8,21 +8,33 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.snapshot.SnapshotOrders;
+import dev.concordat.participant.propagation.FeignPropagation;
+import dev.concordat.participant.propagation.OutgoingCalls;
+import dev.concordat.participant.propagation.PropagatingHttpClient;
 import dev.concordat.verification.support.Database;
+import feign.Feign;
+import feign.RequestLine;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -41,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cache.CacheManager;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.HttpServerErrorException;
@@ -116,6 +129,9 @@ abstract class ConsistentReadCases {
     }
 
     private void evictCaches() {
+        Stream.of(a, b, secondB).forEach(service -> Objects.requireNonNull(
+                        service.bean(CacheManager.class).getCache("balances"))
+                .clear());
         Stream.of(a, b, secondB).forEach(service -> service.bean(EntityManagerFactory.class)
                 .unwrap(SessionFactory.class)
                 .getCache()
@@ -160,6 +176,7 @@ abstract class ConsistentReadCases {
                 "find",
                 "query",
                 "named-region",
+                "cacheable",
                 "mixed",
                 "after-error",
                 "callable"
@@ -183,7 +200,7 @@ abstract class ConsistentReadCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"find", "query", "named-region"})
+    @ValueSource(strings = {"find", "query", "named-region", "cacheable"})
     void cachesDoNotServeASnapshot(String style) throws Exception {
         assertThat(front.call(a, style)).isEqualTo(100);
         execute(databaseA, "update wallet set balance = 7");
@@ -384,5 +401,91 @@ abstract class ConsistentReadCases {
                         () -> template.execute(BOTH.withSnapshot("private"), transaction -> 0))
                 .isInstanceOf(SnapshotUnavailableException.class)
                 .hasMessageContainingAll("private", "concordat.participant.snapshots"));
+    }
+
+    @Test
+    void cachePutDoesNotStoreTheSnapshot() throws Exception {
+        assertThat(read(() -> {
+                    transfer();
+                    return front.call(a, "cache-put");
+                }))
+                .isEqualTo(100);
+
+        assertThat(front.call(a, "cacheable")).isEqualTo(99);
+    }
+
+    @Test
+    void commonPoolTaskWithoutContextFailsTheRead() {
+        assertThat(front.call(a, "common-pool")).isEqualTo(100);
+
+        assertThatThrownBy(() -> read(() -> front.call(a, "common-pool")))
+                .hasMessageContaining("has no transaction context");
+        assertThatThrownBy(() -> read(() -> WalletController.onCommonPool(() -> front.call(a, "jdbc"))))
+                .hasMessageContaining("has no transaction context");
+    }
+
+    @Test
+    void wrappedCommonPoolTaskReadsTheSnapshot() throws Exception {
+        assertThat(read(() -> {
+                    transfer();
+                    return WalletController.onCommonPool(
+                            GlobalTransactionContext.wrapSupplier(() -> front.call(a, "jdbc")));
+                }))
+                .isEqualTo(100);
+    }
+
+    interface FeignWallet {
+        @RequestLine("GET /jdbc")
+        String balance();
+    }
+
+    @Test
+    void feignAndJdkClientsCarryTheSnapshot() throws Exception {
+        String url = "http://127.0.0.1:" + secondB.port();
+        OutgoingCalls calls = front.bean(OutgoingCalls.class);
+        FeignWallet feign =
+                Feign.builder().addCapability(new FeignPropagation(calls)).target(FeignWallet.class, url);
+        HttpClient jdk = new PropagatingHttpClient(closeLater(HttpClient.newHttpClient()), calls);
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/find")).build();
+
+        List<String> seen = read(() -> {
+            transfer();
+            return List.of(
+                    feign.balance(),
+                    jdk.send(request, BodyHandlers.ofString()).body(),
+                    jdk.sendAsync(request, BodyHandlers.ofString()).get().body());
+        });
+
+        assertThat(seen).containsOnly("100");
+    }
+
+    @Test
+    void showsConversationsAndOwnBranchesWhoseCompletionWasNotAwaited() throws Exception {
+        GlobalTransactionTemplate template = a.bean(GlobalTransactionTemplate.class);
+        WalletController own = a.bean(WalletController.class);
+        long expected = 100;
+        for (Prepare prepare : List.of(Prepare.ON_RETURN, Prepare.ON_REQUEST)) {
+            GlobalTransactionOptions options = GlobalTransactionOptions.DEFAULTS
+                    .withAwaitCompletion(Duration.ZERO)
+                    .withPrepare(prepare);
+
+            template.execute(options, transaction -> own.add(1));
+            assertThat(read(() -> front.call(a, "jdbc"))).isEqualTo(++expected);
+
+            template.execute(options, transaction -> own.add(1) + a.call(b, "add/2"));
+            assertThat(read(() -> List.of(front.call(a, "jdbc"), front.call(b, "jdbc"))))
+                    .containsOnly(++expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "read-only", "query"})
+    void tableThatIsTruncatedDuringTheReadFailsIt(String style) {
+        assertThatThrownBy(() -> read(() -> {
+                    execute(databaseA, "truncate table wallet", "insert into wallet values (1, 100)");
+                    return WalletController.swallow(() -> front.call(a, style));
+                }))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContaining("truncated");
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.verification.reads;
 
 import static dev.concordat.verification.site.SharedServers.execute;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -25,6 +26,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.web.client.RestClient;
 
@@ -117,5 +119,50 @@ class PostgresReadsIT extends ConsistentReadCases {
         assertThatThrownBy(() -> template.execute(BOTH, transaction -> 0))
                 .isInstanceOf(SnapshotUnavailableException.class)
                 .hasMessageContaining("The test has made");
+    }
+
+    @Test
+    void driverThatSetsSavepointsAutomaticallyReadsTheSnapshot() throws Exception {
+        Database plain = createDatabase();
+        execute(plain, "create table wallet as select 100 as balance");
+        Database database = new Database(
+                plain.name(),
+                plain.url() + (plain.url().contains("?") ? "&" : "?") + "autosave=always",
+                plain.user(),
+                plain.password());
+        try (WalletService service = WalletService.start("autosave", null, true, coordinators, database)) {
+            List<Long> seen = service.bean(GlobalTransactionTemplate.class)
+                    .execute(BOTH.withSnapshot("autosave"), transaction -> {
+                        execute(plain, "update wallet set balance = 7");
+                        try (Connection connection =
+                                service.bean(DataSource.class).getConnection()) {
+                            long first = balance(connection);
+                            connection.setAutoCommit(false);
+                            assertThatThrownBy(
+                                            () -> connection.createStatement().execute("select missing"))
+                                    .isInstanceOf(SQLException.class);
+                            return List.of(first, balance(connection));
+                        }
+                    });
+
+            assertThat(seen).containsOnly(100L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "refresh materialized view report",
+        "drop materialized view report; create materialized view report as table wallet"
+    })
+    void viewThatIsRebuiltFailsOnlyTheReadsThatUseIt(String rebuild) {
+        execute(databaseA, "create materialized view if not exists report as table wallet");
+
+        assertThatThrownBy(() -> read(a, BOTH, () -> {
+                    execute(databaseA, rebuild, "create index on wallet (balance)");
+                    assertThatCode(() -> a.call(a, "read-only")).doesNotThrowAnyException();
+                    return a.bean(JdbcClient.class).sql("table report").query().listOfRows();
+                }))
+                .isInstanceOf(SnapshotUnavailableException.class)
+                .hasMessageContaining("report");
     }
 }

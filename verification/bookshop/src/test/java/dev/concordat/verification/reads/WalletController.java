@@ -6,9 +6,14 @@ import dev.concordat.participant.GlobalTransactional;
 import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
@@ -23,6 +28,17 @@ import org.springframework.web.client.RestClient;
 record WalletController(JdbcClient jdbc, EntityManager entities, Reads reads, RestClient.Builder clients) {
 
     static class Reads {
+
+        @Cacheable(cacheNames = "balances", key = "1", sync = true)
+        public long cacheable(LongSupplier read) {
+            return read.getAsLong();
+        }
+
+        @CachePut(cacheNames = "balances", key = "1")
+        public long cachePut(LongSupplier read) {
+            return read.getAsLong();
+        }
+
         @Transactional(readOnly = true)
         public long readOnly(LongSupplier read) {
             return read.getAsLong();
@@ -51,6 +67,9 @@ record WalletController(JdbcClient jdbc, EntityManager entities, Reads reads, Re
             case "jdbc" -> select();
             case "read-only" -> reads.readOnly(this::select);
             case "requires-new" -> reads.required(() -> select() + reads.requiresNew(this::select) - find());
+            case "cacheable" -> reads.cacheable(this::select);
+            case "cache-put" -> reads.cachePut(this::select);
+            case "common-pool" -> onCommonPool(() -> select());
             case "find" -> find();
             case "mixed" ->
                 find() - reads.required(this::select) + reads.readOnly(this::cachedQuery) - select() + cachedQuery();
@@ -122,5 +141,10 @@ record WalletController(JdbcClient jdbc, EntityManager entities, Reads reads, Re
     static long swallow(Runnable work) {
         var unused = catchThrowable(work::run);
         return 0;
+    }
+
+    /** Unlike {@code ForkJoinTask.join}, this never runs the work on the calling thread. */
+    static long onCommonPool(Supplier<Long> work) {
+        return CompletableFuture.supplyAsync(work, ForkJoinPool.commonPool()).join();
     }
 }

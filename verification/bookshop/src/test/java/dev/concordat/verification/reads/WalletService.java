@@ -11,7 +11,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
@@ -25,7 +29,14 @@ record WalletService(ConfigurableApplicationContext context, RestClient client) 
             ".*(\\.(transaction|jdbc|hibernate)\\.auto|\\.tomcat\\.autoconfigure\\.servlet|\\.webmvc\\.autoconfigure\\.(Disp|WebMvcAuto|error)).*";
 
     @EnableAutoConfiguration
-    static class Application {}
+    @EnableCaching
+    static class Application {
+
+        @Bean
+        CacheManager cacheManager() {
+            return new ConcurrentMapCacheManager();
+        }
+    }
 
     static WalletService start(
             String name,

@@ -95,6 +95,11 @@ public final class CallSites {
         return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.FRAMEWORK : Kind.OTHER;
     }
 
+    /** Whether the class belongs to the starter or to a known framework. */
+    static boolean isFramework(Class<?> type) {
+        return FRAMEWORKS.stream().anyMatch(type.getName()::startsWith) || isStarterClass(type);
+    }
+
     /** Generated code has no line numbers. */
     private static boolean hasLine(StackFrame frame) {
         return frame.getFileName() != null && frame.getLineNumber() > 0;

@@ -32,6 +32,11 @@ final class ThreadBinding implements BranchScope.Binding {
         this.snapshot = snapshot;
     }
 
+    /** Whether the thread is bound to a scope, or explicitly to none. */
+    static boolean isBound() {
+        return CURRENT.get() != null;
+    }
+
     static @Nullable BranchScope currentScope() {
         ThreadBinding binding = CURRENT.get();
         return binding == null ? null : binding.scope;
@@ -90,6 +95,7 @@ final class ThreadBinding implements BranchScope.Binding {
     }
 
     private static void set(@Nullable ThreadBinding binding, @Nullable WeakReference<BranchScope> origin) {
+        CommonPoolTasks.onBind(binding == null ? null : binding.scope);
         if (binding == null) {
             CURRENT.remove();
         } else {

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.CommonPoolTasks;
 import dev.concordat.protocol.AbortHeader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public final class SnapshotGuard {
     /** Returns the scope of this thread's consistent read, if any. Rejects a thread that was started in one without its context. */
     public static Optional<BranchScope> currentRead() {
         BranchScope.strayThreadOrigin().ifPresent(SnapshotGuard::rejectStrayThread);
+        failSubmittersOfTask();
         return BranchScope.current().filter(scope -> scope.snapshot().isPresent());
     }
 
@@ -27,6 +29,18 @@ public final class SnapshotGuard {
                     "thread '" + Thread.currentThread().getName() + "' has no transaction context, so it would read"
                             + " outside the snapshot. Use GlobalTransactionContext.wrap(...) or an executor bean");
         }
+    }
+
+    /** Fails the reads that may have submitted this thread's task to the common pool without their context. The task continues. */
+    public static void failSubmittersOfTask() {
+        CommonPoolTasks.forEachSubmitter(
+                (scope, type) -> scope.branches()
+                        .setGlobalRollbackOnly(
+                                new AbortCause(
+                                        AbortHeader.NOT_IN_SNAPSHOT,
+                                        "a task of " + type
+                                                + " in the common pool has no transaction context, so it read current data."
+                                                + " Use GlobalTransactionContext.wrap(...), or outside(...) if it is not part of the read")));
     }
 
     /** Rejects a statement or call that comes after the end of the read or its timeout. */

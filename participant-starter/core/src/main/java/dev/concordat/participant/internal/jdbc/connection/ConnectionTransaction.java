@@ -200,7 +200,7 @@ final class ConnectionTransaction {
         branch = null;
         if (ending == null) {
             independent = false;
-            snapshot.beforeTransactionEnd();
+            snapshot.beforeTransactionEnd(true);
             unenlisted.beforeCommit();
             connection().commit();
             return;
@@ -228,7 +228,7 @@ final class ConnectionTransaction {
         branch = null;
         if (ended == null) {
             independent = false;
-            snapshot.beforeTransactionEnd();
+            snapshot.beforeTransactionEnd(false);
             if (!isClosedByFailedCommit()) {
                 connection().rollback();
             }
@@ -252,7 +252,7 @@ final class ConnectionTransaction {
                     afterBranch(open);
                 }
             }
-            snapshot.endImplicit();
+            snapshot.beforeTransactionEnd(false);
             guard.resetBeforeClose();
         } finally {
             onConnectionLost();

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the snapshot of the database that a connection has reached, or fails the read with the reason why it has none. */
 record SnapshotLookup(ParticipantName participant, Databases databases) {
@@ -75,6 +76,14 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
                 scope,
                 participant + " cannot read its snapshot. Its database or the instance that took the"
                         + " snapshot may have restarted or failed over: " + cause.getMessage(),
+                cause);
+    }
+
+    /** Fails the read because a table no longer has the snapshot's rows, and returns the exception to throw. */
+    BranchRefusedException rewritten(BranchScope scope, String table, @Nullable SQLException cause) {
+        return SnapshotGuard.unavailable(
+                scope,
+                table + " of " + participant + " was created, truncated or rewritten after the snapshot was taken",
                 cause);
     }
 }

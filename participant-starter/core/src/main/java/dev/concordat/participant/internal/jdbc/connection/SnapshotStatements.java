@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,21 +47,39 @@ record SnapshotStatements(
         SnapshotGuard.requireOpen(scope);
         if (sql == null || !dialect.permits(sql)) {
             throw Guards.WRITES.rejectWrite(
-                    scope, "a statement tried to write, lock rows, call a procedure or change the session", null);
+                    scope, "a statement tried to write, lock rows, call a procedure or use session state", null);
         }
         lock();
         try {
+            rejectUnversionedObjects(sql);
             Object result = InterceptingStatement.call(statement, method, arguments);
             verify();
             return result;
         } catch (SQLException e) {
             verify();
+            if (dialect.isTableRewritten(e)) {
+                throw lookup.rewritten(scope, "a table", e);
+            }
             throw SqlStates.READ_ONLY_TRANSACTION.equals(e.getSQLState())
                     ? Guards.WRITES.rejectWrite(scope, "a statement tried to write", e)
                     : e;
         } finally {
             session.lock().unlock();
         }
+    }
+
+    private void rejectUnversionedObjects(String sql) throws SQLException {
+        Set<String> objects = session.unversionedObjects().get();
+        if (objects == null) {
+            objects = dialect.listUnversionedObjects(session.connection());
+            session.unversionedObjects().set(objects);
+        }
+        dialect.findReference(sql, objects).ifPresent(name -> {
+            throw SnapshotGuard.reject(
+                    scope,
+                    "'" + name + "' would return current rows, because only plain reads of InnoDB tables use the"
+                            + " snapshot. Convert the table to InnoDB, or remove the routine's locking read");
+        });
     }
 
     private void lock() {

@@ -160,7 +160,17 @@ final class SnapshotTransaction {
     /** Ends the transaction of an auto-commit statement. A rollback would undo a SET. */
     void endImplicit() throws SQLException {
         if (implicit) {
-            onTransactionEnd();
+            beforeTransactionEnd(true);
+        }
+    }
+
+    /** Called before a commit, a rollback or the closing of the connection. The driver then has nothing left to send. */
+    void beforeTransactionEnd(boolean commit) throws SQLException {
+        BranchScope scope = importedFor;
+        boolean wasImplicit = implicit;
+        onTransactionEnd();
+        boolean ended = scope != null && checkTablesAndEnd(scope, commit || wasImplicit);
+        if (wasImplicit && !ended) {
             Connection connection = guard.connection();
             ConnectionCleanup.cleanUp(connection, () -> {
                 try (Statement statement = connection.createStatement()) {
@@ -172,14 +182,24 @@ final class SnapshotTransaction {
 
     void beforeSetAutoCommit(boolean on) throws SQLException {
         if (importedFor != null && on != implicit) {
-            beforeTransactionEnd();
+            beforeTransactionEnd(true);
         }
     }
 
-    /** Called before a commit or a rollback. */
-    void beforeTransactionEnd() throws SQLException {
-        endImplicit();
-        onTransactionEnd();
+    /** Returns whether the transaction has ended. Records a failure without throwing it, so that the connection is still cleaned up. */
+    private boolean checkTablesAndEnd(BranchScope scope, boolean commit) {
+        SnapshotLookup lookup = enlistment.snapshotLookup();
+        try {
+            if (guard.driver().state() == DriverView.State.OPEN
+                    && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql) {
+                sql.endTransaction(guard.connection(), commit)
+                        .ifPresent(table -> lookup.rewritten(scope, "table " + table, null));
+                return true;
+            }
+        } catch (SQLException e) {
+            var unused = lookup.lost(scope, e);
+        }
+        return false;
     }
 
     private void onTransactionEnd() {

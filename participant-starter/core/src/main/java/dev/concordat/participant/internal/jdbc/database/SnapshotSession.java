@@ -4,7 +4,10 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,8 +15,13 @@ import org.slf4j.LoggerFactory;
  * The connection whose transaction holds a snapshot open.
  *
  * @param lock held while a reader executes a statement on the connection
+ * @param unversionedObjects listed before the first statement, because writers are paused while the session is opened
  */
-public record SnapshotSession(Connection connection, ConnectionMetadata metadata, Lock lock) {
+public record SnapshotSession(
+        Connection connection,
+        ConnectionMetadata metadata,
+        Lock lock,
+        AtomicReference<@Nullable Set<String>> unversionedObjects) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSession.class);
 

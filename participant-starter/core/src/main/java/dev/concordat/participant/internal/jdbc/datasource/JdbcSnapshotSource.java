@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,7 +114,10 @@ public final class JdbcSnapshotSource implements SnapshotSource {
             String handle = SnapshotSession.handlePrefix(metadata) + snapshot.handle();
             registry.databases()
                     .snapshots()
-                    .put(handle, new SnapshotSession(connection, metadata, new ReentrantLock(true)));
+                    .put(
+                            handle,
+                            new SnapshotSession(
+                                    connection, metadata, new ReentrantLock(true), new AtomicReference<>()));
             return describe(
                     metadata,
                     handle,

@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of consistent reads in one product. Thread-safe. */
@@ -35,6 +37,9 @@ public sealed interface SnapshotSql {
          * @throws SQLException unless the transaction now reads exactly that snapshot
          */
         void importSnapshot(Connection connection, String handle) throws SQLException;
+
+        /** Ends the transaction. In the same round trip, finds a table that it has read and whose storage is newer than the snapshot. */
+        Optional<String> endTransaction(Connection connection, boolean commit) throws SQLException;
     }
 
     /** A product in which only the session that opened a snapshot can read it. */
@@ -42,5 +47,14 @@ public sealed interface SnapshotSql {
 
         /** Fails unless the transaction of {@link #open} is still the session's current one. */
         void verify(Connection connection) throws SQLException;
+
+        /** Whether a query failed because a table's storage is newer than the snapshot. */
+        boolean isTableRewritten(SQLException failure);
+
+        /** Returns the tables, views and routines of the session's schema that return current rows despite the snapshot. */
+        Set<String> listUnversionedObjects(Connection connection) throws SQLException;
+
+        /** Returns one of those objects that the SQL uses. */
+        Optional<String> findReference(String sql, Set<String> objects);
     }
 }

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,15 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     private static final Pattern HANDLE = Pattern.compile("([0-9A-F-]{1,64})\\.([0-9a-f]{16})");
     private static final Pattern NOTIFY =
             Pattern.compile("(?:^|;)\\s*notify\\b|\\bpg_notify\\s*\\(", Pattern.CASE_INSENSITIVE);
+
+    /** The transaction has a lock on each table that it has read. pg_class shows the snapshot, and the functions the present.
+     * OIDs below 16384 are the system catalogs. */
+    private static final String REWRITTEN = "select l.relation::regclass::text from pg_catalog.pg_locks l"
+            + " where l.pid = pg_catalog.pg_backend_pid() and l.locktype = 'relation' and l.relation >= 16384"
+            + " and case when pg_catalog.pg_relation_filenode(l.relation)"
+            + " <> coalesce((select c.relfilenode from pg_catalog.pg_class c where c.oid = l.relation), 0)"
+            + " then pg_catalog.pg_get_indexdef(l.relation) is null end";
+
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     /** The server ends the export of a frozen instance this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -45,6 +55,16 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
                         + "'; select " + HASH);
         if (!hash.equals(parts.group(2))) {
             throw new SQLException("the server has reused the snapshot's name");
+        }
+    }
+
+    @Override
+    public Optional<String> endTransaction(Connection connection, boolean commit) throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(REWRITTEN + (commit ? "; commit" : "; rollback"))) {
+            statement.execute();
+            ResultSet rows = statement.getResultSet();
+            return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
         }
     }
 
