@@ -8,9 +8,12 @@ import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.outbox.KeyedService.Fault;
 import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.ProcessReaper;
+import dev.concordat.verification.support.UnpackedJar;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +58,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /**
  * Runs seeded plans against {@link KeyedService}: clients repeat each request blindly, commits get lost, and the sender and
  * the consumer are killed. Each request and each message must take effect exactly once in both databases.
+ *
+ * <p>With {@code -Dretries.coordinator=<jar>}, a real coordinator replaces the in-memory one, and loses commits by being killed.
  */
 @Tag("exhaustive")
 class BlindRetriesIT {
@@ -73,6 +78,9 @@ class BlindRetriesIT {
 
     @AutoClose
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
+
+    @AutoClose("kill")
+    private @Nullable JavaProcess realCoordinator;
 
     @AutoClose("stop")
     private final EmbeddedActiveMQ artemis = new EmbeddedActiveMQ();
@@ -117,6 +125,8 @@ class BlindRetriesIT {
                                 new AddressSettings().setMaxDeliveryAttempts(-1).setRedeliveryDelay(500))
                         .addAcceptorConfiguration("tcp", jmsUrl))
                 .start();
+        String jar = System.getProperty("retries.coordinator");
+        realCoordinator = jar == null ? null : startCoordinator(Path.of(jar));
         for (int kill = 0; kill < KILLS; kill++) {
             Fault fault = kill % 6 < 4 ? Fault.KILL_IN_PHASE_TWO : Fault.KILL_IN_WORK;
             Files.createFile(fault.file(faults, KINDS.get(kill % 2), Integer.toString(FIRST + kill * PLANS / KILLS)));
@@ -128,6 +138,11 @@ class BlindRetriesIT {
                 .toList()) {
             assertThat(responses.get()).as("the responses to one request").hasSize(1);
             expected.addAll(responses.get());
+            if (realCoordinator != null && expected.size() % (PLANS / (KILLS + 1) + 1) == 0) {
+                realCoordinator.kill();
+                realCoordinator.start();
+                realCoordinator.awaitReady();
+            }
         }
         eventually(
                 () -> sender.jdbc.queryForList("select 1 from concordat_outbox").isEmpty());
@@ -149,11 +164,25 @@ class BlindRetriesIT {
                     .hasSameSizeAs(expected)
                     .containsExactlyInAnyOrderElementsOf(sender.effects("message"));
         }
-        System.out.printf(
-                "%d plans, %d kills, %d transactions%n",
-                PLANS, kills.get(), coordinator.transactions().views().size());
+        System.out.printf("%d plans, %d kills of services%n", PLANS, kills.get());
         // A kill can preempt another one.
         assertThat(kills).hasValueBetween(Math.min(1, KILLS), KILLS);
+    }
+
+    private static JavaProcess startCoordinator(Path jar) throws IOException {
+        Path directory = Files.createTempDirectory("concordat-retries");
+        URI url = URI.create("http://127.0.0.1:" + Ports.free());
+        List<String> arguments = List.of(
+                "--server.port=" + url.getPort(),
+                "--concordat.raft.address=127.0.0.1:" + Ports.free(),
+                "--concordat.data-dir=" + directory.resolve("data"));
+        JavaProcess process = new JavaProcess(
+                new JavaProcess.Command("coordinator", List.of(), jar, UnpackedJar.SMALL_JVM_OPTIONS, arguments, url),
+                Path.of("target/retries-coordinator.log"),
+                ProcessReaper.start(directory));
+        process.start();
+        process.awaitReady();
+        return process;
     }
 
     /** Returns the distinct responses. */
@@ -289,7 +318,9 @@ class BlindRetriesIT {
                             "--faults=" + faults,
                             "--concordat.propagation.hosts=127.0.0.1",
                             "--concordat.timeout=8s",
-                            "--concordat.coordinator.urls=" + coordinator.url())
+                            "--concordat.coordinator.decision-budget=3s",
+                            "--concordat.coordinator.urls="
+                                    + (realCoordinator == null ? coordinator.url() : realCoordinator.url()))
                     .redirectErrorStream(true)
                     .redirectOutput(
                             process == null ? ProcessBuilder.Redirect.to(log) : ProcessBuilder.Redirect.appendTo(log))
