@@ -26,9 +26,10 @@ class CommitCostIT {
         var transfer = sample.transferAsync("bank-a/61", "bank-b/61", "10.00", "counted");
         String transaction = commit.awaitTransaction();
 
+        // The two banks, the transfer record and the idempotency key.
         assertThat(sample.books().prepared())
                 .filteredOn(name -> name.contains(transaction))
-                .hasSize(3);
+                .hasSize(4);
         assertThat(sample.requestsToCoordinators(transaction)).containsExactly("POST /commit");
 
         commit.release();
