@@ -5,7 +5,9 @@ public enum AbortResult implements WireName {
     /** The branch is rolled back, or recorded as aborted so that late work is rejected. */
     DONE("done"),
     /** The abort is not possible now; the coordinator retries. */
-    RETRY("retry");
+    RETRY("retry"),
+    /** A saga's step cannot be cancelled; earlier steps wait for an operator. For other branches, same as a retry. */
+    HAZARD("hazard");
 
     private final String wireName;
 

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code hazard} or {@code resolved-by-operator}
  * @param attempts deliveries of the decision so far
  * @param instance the one instance of the participant that can prepare it; absent: any can
+ * @param kind {@value BranchRequest#STEP} for a step of a saga; otherwise absent
+ * @param waitsFor the branch that must end before this step is cancelled; otherwise absent
  */
 public record BranchView(
         String branch,
@@ -20,7 +22,23 @@ public record BranchView(
         @Nullable String lastError,
         @Nullable Instant nextAttemptAt,
         @Nullable Instant acknowledgedAt,
-        @Nullable String instance) {
+        @Nullable String instance,
+        @Nullable String kind,
+        @Nullable String waitsFor) {
+
+    /** Creates a branch that is not a step of a saga. */
+    public BranchView(
+            String branch,
+            String participant,
+            @Nullable String vote,
+            String state,
+            int attempts,
+            @Nullable String lastError,
+            @Nullable Instant nextAttemptAt,
+            @Nullable Instant acknowledgedAt,
+            @Nullable String instance) {
+        this(branch, participant, vote, state, attempts, lastError, nextAttemptAt, acknowledgedAt, instance, null, null);
+    }
 
     /** Creates a branch that any instance of its participant can handle. */
     public BranchView(

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the coordinator cluster that decides the transaction; absent for the callee's default cluster. Older versions
  *     ignore it, so the caller must check {@link BranchesHeader.Entry#cluster()}
  * @param locked whether the transaction holds transaction locks, as far as the caller knows. Older versions ignore it
+ * @param saga whether the callee must enlist its steps before their work. The timeout then has another parameter name,
+ *     so that older versions, which would cancel out of order, reject the call
  */
 public record TransactionHeader(
         TransactionId transaction,
@@ -30,7 +32,8 @@ public record TransactionHeader(
         @Nullable String passedOnBy,
         boolean acceptsCompactBranches,
         @Nullable String cluster,
-        boolean locked) {
+        boolean locked,
+        boolean saga) {
 
     /** Field name. */
     public static final String NAME = "Concordat-Transaction";
@@ -46,11 +49,20 @@ public record TransactionHeader(
     private static final String COMPACT = "compact";
     private static final String LOCKS = "locks";
     private static final String HELD = "held";
+    private static final String STEPS = "steps";
+    private static final String ENLIST = "enlist";
+    private static final String TIMEOUT = "timeout";
+    private static final String SAGA_TIMEOUT = "saga-timeout";
 
     public TransactionHeader {
         if (cluster != null) {
             ClusterIds.check(cluster);
         }
+    }
+
+    /** Creates the header of a transaction that is not a saga. */
+    public TransactionHeader(TransactionId transaction, Duration timeLeft, BranchId branch, boolean redirectsReported, PrepareMode prepare, @Nullable String passedOnBy, boolean acceptsCompactBranches, @Nullable String cluster, boolean locked) {
+        this(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, false);
     }
 
     /** Creates a header that names no cluster. */
@@ -93,13 +105,13 @@ public record TransactionHeader(
     /** Returns this header for a caller that sees redirects. */
     public TransactionHeader withRedirectsReported() {
         return new TransactionHeader(
-                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster, locked);
+                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, saga);
     }
 
     /** Returns this header for a caller that can parse the compact branch list. */
     public TransactionHeader withCompactBranches() {
         return new TransactionHeader(
-                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true, cluster, locked);
+                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true, cluster, locked, saga);
     }
 
     /** Returns this header for a transaction of the given cluster. */
@@ -113,7 +125,7 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 owner,
-                locked);
+                locked, saga);
     }
 
     /** Returns this header for a transaction that does or does not hold locks. */
@@ -127,7 +139,12 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 cluster,
-                holdsLocks);
+                holdsLocks, saga);
+    }
+
+    /** Returns this header for a transaction that is or is not a saga. */
+    public TransactionHeader withSaga(boolean isSaga) {
+        return new TransactionHeader(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, isSaga);
     }
 
     /** Returns this header with the given prepare mode. */
@@ -141,7 +158,7 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 cluster,
-                locked);
+                locked, saga);
     }
 
     /** Returns this header as forwarded by the given instance, with the remaining timeout. */
@@ -155,19 +172,20 @@ public record TransactionHeader(
                 instance,
                 acceptsCompactBranches,
                 cluster,
-                locked);
+                locked, saga);
     }
 
     /** The field value. */
     public String format() {
         return StructuredField.quote(transaction.value())
-                + ";timeout=" + Math.max(0, timeLeft.toMillis())
+                + ";" + (saga ? SAGA_TIMEOUT : TIMEOUT) + "=" + Math.max(0, timeLeft.toMillis())
                 + ";branch=" + StructuredField.quote(branch.value())
                 + (redirectsReported ? ";" + REDIRECTS + "=" + REPORTED : "")
                 + (prepare == PrepareMode.ON_RETURN ? "" : ";" + PREPARE + "=" + prepare.wireName())
                 + (passedOnBy == null ? "" : ";" + PASSED_ON + "=" + StructuredField.quote(passedOnBy))
                 + (acceptsCompactBranches ? ";" + BRANCHES + "=" + COMPACT : "")
-                + ClusterParameter.format(cluster) + (locked ? ";" + LOCKS + "=" + HELD : "");
+                + ClusterParameter.format(cluster) + (locked ? ";" + LOCKS + "=" + HELD : "")
+ + (saga ? ";" + STEPS + "=" + ENLIST : "");
     }
 
     /**
@@ -180,7 +198,9 @@ public record TransactionHeader(
         String id = field.string();
         Map<String, Object> parameters = field.parameters();
         field.end();
-        if (!(parameters.get("timeout") instanceof Long timeout) || timeout < 0 || timeout > MAX_TIMEOUT_MILLIS) {
+        Object sagaTimeout = parameters.get(SAGA_TIMEOUT);
+        Object timeLeft = sagaTimeout == null ? parameters.get(TIMEOUT) : sagaTimeout;
+        if (!(timeLeft instanceof Long timeout) || timeout < 0 || timeout > MAX_TIMEOUT_MILLIS) {
             throw new IllegalArgumentException(
                     "timeout must be a whole number of milliseconds, at most " + MAX_TIMEOUT_MILLIS);
         }
@@ -198,7 +218,8 @@ public record TransactionHeader(
                 parameters.get(PASSED_ON) instanceof CharSequence instance ? instance.toString() : null,
                 isText(parameters.get(BRANCHES), COMPACT),
                 ClusterParameter.parse(parameters),
-                isText(parameters.get(LOCKS), HELD));
+                isText(parameters.get(LOCKS), HELD),
+ sagaTimeout != null || isText(parameters.get(STEPS), ENLIST));
     }
 
     /** Whether a parameter has the expected value, as a token or as a string. */

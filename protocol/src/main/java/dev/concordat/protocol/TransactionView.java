@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary true if the transaction finished a while ago, and its deadline, delivery times and most of its
  *     timeline are no longer kept; otherwise absent
  * @param trace id of the trace that contains the decision, 32 hexadecimal digits; absent if there was none
+ * @param saga true for a saga; otherwise absent
  */
 public record TransactionView(
         String transaction,
@@ -28,7 +29,13 @@ public record TransactionView(
         List<BranchView> branches,
         List<TimelineEvent> timeline,
         @Nullable Boolean summary,
-        @Nullable String trace) {
+        @Nullable String trace,
+        @Nullable Boolean saga) {
+
+    /** Creates the view of a transaction that is not a saga. */
+    public TransactionView(String transaction, @Nullable String name, String status, @Nullable String decision, @Nullable String reason, Instant createdAt, @Nullable Instant deadline, @Nullable Instant decidedAt, @Nullable Instant completedAt, List<BranchView> branches, List<TimelineEvent> timeline, @Nullable Boolean summary, @Nullable String trace) {
+        this(transaction, name, status, decision, reason, createdAt, deadline, decidedAt, completedAt, branches, timeline, summary, trace, null);
+    }
 
     /** Creates the view of a transaction without a trace. */
     public TransactionView(

@@ -59,7 +59,7 @@ sealed interface DeliveryResult {
                 case ABORT ->
                     switch (AbortResult.fromWire(result.result())) {
                         case DONE -> new Done();
-                        case RETRY -> retry(result);
+                        case RETRY, HAZARD -> retry(result);
                     };
                 case PREPARE -> throw new IllegalArgumentException("a vote is no answer to a decision");
             };
