@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import org.springframework.transaction.IllegalTransactionStateException;
 
 /**
  * The current thread's global transaction. Do not pass it to other threads; use {@link GlobalTransactionContext} to
@@ -25,4 +26,15 @@ public interface GlobalTransaction {
      * @param reason a human-readable explanation, which is sent to the coordinators
      */
     void setRollbackOnly(String reason);
+
+    /**
+     * Leaves this saga open when the method that began or resumed it returns, instead of committing it. Its timeout keeps running.
+     *
+     * @return the id with which any instance can {@linkplain GlobalTransactional#resume() resume} the saga
+     * @throws IllegalTransactionStateException if this is not a saga, or this is a service that the saga has called
+     */
+    default TransactionId suspend() {
+        throw new IllegalTransactionStateException(
+                "Only a saga can be suspended. Begin the transaction with saga = true");
+    }
 }

@@ -1,10 +1,12 @@
 package dev.concordat.participant;
 
+import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the participants to read from one consistent snapshot; empty for a transaction that may write
  * @param idempotencyKey the key of which at most one transaction commits, or null
  * @param idempotencyArguments the values that must be equal in all calls with that key
+ * @param saga whether the TCC branches are steps that an abort cancels last first
+ * @param resume the suspended saga in which the work runs, or null
  */
 public record GlobalTransactionOptions(
         @Nullable String name,
@@ -38,7 +42,9 @@ public record GlobalTransactionOptions(
         @Nullable Duration awaitCompletion,
         List<String> snapshot,
         @Nullable String idempotencyKey,
-        List<@Nullable Object> idempotencyArguments) {
+        List<@Nullable Object> idempotencyArguments,
+        boolean saga,
+        @Nullable TransactionId resume) {
 
     private static final int MAX_KEY_LENGTH = 255;
 
@@ -93,7 +99,9 @@ public record GlobalTransactionOptions(
                 null,
                 List.of(),
                 null,
-                List.of());
+                List.of(),
+                false,
+                null);
     }
 
     public GlobalTransactionOptions {
@@ -132,7 +140,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy with the given timeout. */
@@ -150,7 +160,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy with the given propagation mode. */
@@ -168,7 +180,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy with the given prepare mode. */
@@ -186,7 +200,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
@@ -204,7 +220,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
@@ -222,7 +240,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy with the given longest wait for all databases to show the commit; zero returns at the decision. */
@@ -240,7 +260,9 @@ public record GlobalTransactionOptions(
                 newAwaitCompletion,
                 snapshot,
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
@@ -261,7 +283,9 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 List.of(participants),
                 idempotencyKey,
-                idempotencyArguments);
+                idempotencyArguments,
+                saga,
+                resume);
     }
 
     /**
@@ -289,7 +313,38 @@ public record GlobalTransactionOptions(
                 awaitCompletion,
                 snapshot,
                 requireValidKey(key),
-                Arrays.asList(arguments));
+                Arrays.asList(arguments),
+                saga,
+                resume);
+    }
+
+    /** Returns a copy that begins a {@linkplain GlobalTransactional#saga() saga}. */
+    public GlobalTransactionOptions withSaga() {
+        return asSaga(resume);
+    }
+
+    /** Returns a copy that {@linkplain GlobalTransactional#resume() resumes} the suspended saga with this id. */
+    public GlobalTransactionOptions withResume(TransactionId id) {
+        return asSaga(Objects.requireNonNull(id, "the id of the saga to resume is null"));
+    }
+
+    private GlobalTransactionOptions asSaga(@Nullable TransactionId id) {
+        return new GlobalTransactionOptions(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                locks,
+                lockWait,
+                awaitCompletion,
+                snapshot,
+                idempotencyKey,
+                idempotencyArguments,
+                true,
+                id);
     }
 
     private static String requireValidKey(@Nullable String key) {

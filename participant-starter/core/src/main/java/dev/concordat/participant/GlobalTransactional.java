@@ -53,6 +53,19 @@ public @interface GlobalTransactional {
     Prepare prepare() default Prepare.DEFAULT;
 
     /**
+     * Whether the transaction is a saga: after an abort, its {@code @TccBranch} methods are cancelled one at a time, last first. A saga
+     * may run for days and be {@linkplain GlobalTransaction#suspend() suspended}. The method can join only another saga.
+     */
+    boolean saga() default false;
+
+    /**
+     * The id of a suspended saga in which the method runs, as a SpEL expression over its parameters, such as {@code "#trip.sagaId"}.
+     * The saga keeps its name and its deadline. If it is not suspended, the call throws {@link SagaNotSuspendedException}, or
+     * {@link GlobalTransactionAbortedException} after an abort.
+     */
+    String resume() default "";
+
+    /**
      * Exclusive locks to acquire before the method runs, as SpEL expressions over its parameters, such as {@code
      * "'customer:' + #id"}. An expression yields one name or a collection of names. The locks are released when the
      * transaction has finished in every database.

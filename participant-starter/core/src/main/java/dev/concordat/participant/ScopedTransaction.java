@@ -36,6 +36,15 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
     }
 
     @Override
+    public TransactionId suspend() {
+        if (scope.saga().isEmpty()) {
+            return GlobalTransaction.super.suspend();
+        }
+        scope.saga().get().requestSuspension();
+        return id();
+    }
+
+    @Override
     public String toString() {
         return id().value();
     }

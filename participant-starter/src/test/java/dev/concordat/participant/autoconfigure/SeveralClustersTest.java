@@ -195,7 +195,8 @@ class SeveralClustersTest {
                         Withdrawal.NONE,
                         TransactionLocks.UNAVAILABLE,
                         "i-1",
-                        HolderLocator.NONE))
+                        HolderLocator.NONE,
+                        scope -> {}))
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.saga.Sagas;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ class IncomingCallsConfiguration {
                         identity.participant(),
                         properties.participant().prepare(),
                         cachedRegistry,
-                        () -> clusters.anyAvailable().client()));
+                        () -> clusters.anyAvailable().client()),
+                new Sagas(clusters, identity.participant())::join);
     }
 }

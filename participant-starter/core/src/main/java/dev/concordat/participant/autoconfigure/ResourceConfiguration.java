@@ -5,8 +5,10 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
+import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.resource.BranchResourceAdapter;
 import dev.concordat.participant.internal.resource.BranchResourceView;
@@ -67,9 +69,17 @@ class ResourceConfiguration {
     }
 
     @Bean
-    ResourceRouter concordatResourceRouter(ResourceRegistry resources, ObjectProvider<OutcomeListener> listeners) {
-        return new ResourceRouter(
+    ResourceRouter concordatResourceRouter(
+            ResourceRegistry resources,
+            ObjectProvider<OutcomeListener> listeners,
+            ObjectProvider<Clusters> clusters,
+            Identity identity) {
+        ResourceRouter router = new ResourceRouter(
                 resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
+        // A saga guards the prepared branches of any service, also of one without TCC methods.
+        resources.addStateless(new LockGuards(
+                branch -> clusters.getObject().ownerOf(branch).client(), router, identity.participant()));
+        return router;
     }
 
     /** Its absence shows that the application has a bean of the deprecated interface. */

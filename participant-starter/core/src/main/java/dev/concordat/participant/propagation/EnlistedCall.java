@@ -57,6 +57,7 @@ final class EnlistedCall implements OutgoingCall {
                 .withPrepare(scope.prepareMode())
                 .withCompactBranches()
                 .withLocked(scope.hasLocked())
+                .withSaga(scope.saga().isPresent())
                 .withCluster(scope.cluster().headerParameter());
     }
 
@@ -73,6 +74,7 @@ final class EnlistedCall implements OutgoingCall {
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
                     ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
+            SagaCalls.checkSteps(scope, address, header);
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             if (status < FIRST_ERROR) {
                 scope.branches().recordResponse(branch, verified);
@@ -133,6 +135,10 @@ final class EnlistedCall implements OutgoingCall {
                             + " of response headers, 4 KiB by default in nginx: set proxy_buffer_size 16k and proxy_buffers 8 16k,"
                             + " or combine writes in fewer local transactions";
             scope.setHint(detail);
+        } else if (status == FIRST_ERROR && scope.saga().isPresent()) {
+            BranchRefusedException rejected = onAbort(SagaCalls.rejectedBy(address));
+            markLost(detail);
+            throw rejected;
         }
         markLost(detail);
     }

@@ -62,6 +62,9 @@ record LenientCall(
         boolean mayBeHeld = scope.prepareMode() == PrepareMode.ON_REQUEST;
         if (GATEWAY_ERRORS.contains(status) || (status == UNAVAILABLE && (kind == Kind.PARTICIPANT || mayBeHeld))) {
             onNoResponse("it was unavailable or timed out (" + status + ")");
+        } else if (status != UNAVAILABLE && scope.saga().isPresent()) {
+            // The steps of a server with an older starter would never be cancelled.
+            call.recordVotes(status, null);
         } else if (status == UNAVAILABLE || (status >= FIRST_ERROR && kind == Kind.PARTICIPANT)) {
             abandon();
         } else {

@@ -16,7 +16,7 @@ import java.lang.annotation.Target;
  * rejects the try. Handlers have the try's Hibernate tenant, and its thread locals that are registered with Micrometer.
  * Each handler runs in a local transaction that also closes the record, so
  * its database effects happen exactly once. A handler that throws is retried until it succeeds. There is no isolation, and the
- * handlers of different branches run in no particular order.
+ * handlers of different branches run in no particular order, except for the cancels of a saga.
  *
  * <p>Outside a global transaction, confirm runs directly after the try, and nothing is recorded.
  */

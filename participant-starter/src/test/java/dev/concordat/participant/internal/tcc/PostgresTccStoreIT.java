@@ -74,6 +74,23 @@ class PostgresTccStoreIT {
     }
 
     @Test
+    void waitingStepsAreListedLastAndOnlyOnRequest() {
+        jdbc.update(
+                "update concordat_tcc set branch = '1.0s.0tcc' where transaction_id <> ?",
+                key(7).transaction().value());
+        BranchKey failing = key(5).withBranch(new BranchId("1.0s.0tcc"));
+        store.recordFailure(failing, "planned");
+
+        assertThat(store.listOpen(false))
+                .extracting(open -> open.branch().branch())
+                .containsExactly(key(7), failing);
+        assertThat(store.listOpen(true))
+                .extracting(open -> open.branch().branch())
+                .hasSize(BACKLOG)
+                .startsWith(key(7), failing);
+    }
+
+    @Test
     void confirmsABatchDurablyInOneRoundTripAlsoIfThePoolHasNoAutoCommit() throws SQLException {
         store.close(key(2), TccStore.State.CANCELLED);
         dataSource.getConnection().setAutoCommit(false);

@@ -2,17 +2,21 @@ package dev.concordat.test.internal;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.test.internal.coordinator.Wait;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -85,10 +89,18 @@ final class UnfinishedBranches {
         }
     }
 
+    /** Steps count only once their saga is decided, because a test may leave a saga suspended. */
     private List<BranchKey> inDoubt() {
-        return resources.stream()
+        Stream<BranchKey> prepared = resources.stream()
                 .flatMap(resource -> resource.inDoubt().stream())
                 .map(PreparedBranch::branch)
+                .filter(key -> !StepIds.isStep(key.branch()));
+        Stream<BranchKey> steps = tester.inPhaseTwo().stream().flatMap(view -> view.branches().stream()
+                .filter(branch ->
+                        branch.kind() != null && !Set.of("committed", "aborted").contains(branch.state()))
+                .map(branch ->
+                        new BranchKey(TransactionId.parse(view.transaction()), new BranchId(branch.branch()), null)));
+        return Stream.concat(prepared, steps)
                 .filter(branch -> !reported.contains(branch))
                 .distinct()
                 .toList();
@@ -100,6 +112,9 @@ final class UnfinishedBranches {
                 .transactions()
                 .inquire(new Inquiry(
                         branch.transaction().value(), branch.branch().value(), true, null));
+        if (outcome == Outcome.PENDING) {
+            return;
+        }
         try {
             resources.getObject().execute(outcome == Outcome.COMMIT ? Order.COMMIT : Order.ABORT, branch);
         } catch (RuntimeException e) {

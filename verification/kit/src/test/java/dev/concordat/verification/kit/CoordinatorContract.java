@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,59 @@ abstract class CoordinatorContract {
         awaitStatus("aborted");
         assertThat(commit(branch("1", "prepared")).problem()).isEqualTo("409 transaction-aborted requested");
         assertThat(outcome("1", false, participant)).isEqualTo("abort");
+    }
+
+    @Test
+    void sagaRollsBackAndThenCancelsLastFirstUntilAHazard() {
+        beginSaga(Duration.ofMinutes(5), "1", "2", "3");
+        var reply =
+                async(() -> send("POST", path + "/abort", new AbortRequest("no", List.of(branch("4", "prepared")))));
+
+        execute("4", "abort", "done");
+        assertThat(outcome("2", true, participant)).isEqualTo("pending");
+        execute("3", "abort", "done");
+        execute("2", "abort", "hazard");
+
+        assertThat(reply.join().text("decision")).isEqualTo("abort");
+        await().until(this::states, List.of("enlisted", "hazard", "aborted", "aborted")::equals);
+        assertThat(outcome("2", true, participant)).isEqualTo("pending");
+        assertThat(outcome("1", true, participant)).isEqualTo("pending");
+    }
+
+    @Test
+    void longSagaRejectsPreparedBranchesAndCancelsStepsWithoutAVote() {
+        beginSaga(Duration.ofDays(30), "1");
+        assertThat(send("POST", path + "/branches", branch("2", "prepared")).problem())
+                .isEqualTo("409 saga-conflict");
+
+        var reply = commitAsync();
+        execute("abort", "done");
+
+        assertThat(reply.join().text("decision")).isEqualTo("commit");
+        awaitStatus("committed");
+    }
+
+    @Test
+    void onlyOneInstanceNameClaimsABranch() {
+        beginSaga(Duration.ofDays(30));
+
+        assertThat(Stream.of("first", "first", "second").map(instance -> send(
+                                "POST",
+                                path + "/branches",
+                                new BranchRequest("resumed.1", participant, "read-only", null, instance))
+                        .status()))
+                .containsExactly(201, 200, 409);
+    }
+
+    private void beginSaga(Duration timeout, String... steps) {
+        assertThat(send("PUT", "/v1/sagas/" + id, new BeginRequest(null, timeout))
+                        .text("saga"))
+                .isEqualTo("true");
+        for (String step : steps) {
+            assertThat(send("POST", path + "/branches", BranchRequest.step(step, participant))
+                            .status())
+                    .isEqualTo(201);
+        }
     }
 
     @Test
@@ -301,6 +355,10 @@ abstract class CoordinatorContract {
 
     /** Polls for an order for branch 1, and reports its result. */
     private JsonValue execute(String action, String result) {
+        return execute("1", action, result);
+    }
+
+    private JsonValue execute(String branch, String action, String result) {
         JsonValue order = await().pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> poll(Duration.ofSeconds(5), null, null).path("order"), found -> found.hasNonNull("id"));
@@ -308,8 +366,8 @@ abstract class CoordinatorContract {
         assertThat(order.path("coordinator").asString("")).isEqualTo(RealCoordinator.CLUSTER);
         assertThat(order.path("branches").valueStream().map(call -> call.path("branch")
                         .asString("")))
-                .containsExactly("1");
-        poll(null, order.path("id").asString(""), List.of(new BranchResult(id, "1", result, null)));
+                .containsExactly(branch);
+        poll(null, order.path("id").asString(""), List.of(new BranchResult(id, branch, result, null)));
         return order;
     }
 

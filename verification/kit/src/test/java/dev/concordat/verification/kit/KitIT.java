@@ -12,9 +12,12 @@ import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import dev.concordat.test.CallerTransaction;
@@ -69,6 +72,24 @@ class KitIT extends Shop.OnPostgres {
 
         assertThat(orders.has("book")).isTrue();
         assertThat(concordat.transactions()).extracting(TransactionView::status).containsExactly("committed");
+    }
+
+    @Test
+    void sagaIsSuspendedResumedAndCancelled(@Autowired GlobalTransactionTemplate global, @Autowired Shop.Seats seats) {
+        TransactionId id = global.execute(GlobalTransactionOptions.DEFAULTS.withSaga(), saga -> {
+            seats.reserve("1A");
+            return Objects.requireNonNull(saga).suspend();
+        });
+        assertThat(orders.has("1A")).isTrue();
+
+        assertThatThrownBy(() -> global.execute(GlobalTransactionOptions.DEFAULTS.withResume(id), saga -> {
+                    seats.reserve("1B");
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+
+        await().until(() -> concordat.cancelledBranches().size() == 2);
+        assertThat(orders.has("1A")).isFalse();
     }
 
     @Test

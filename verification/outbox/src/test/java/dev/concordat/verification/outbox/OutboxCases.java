@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.outbox.OutboxHeaders;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
@@ -16,8 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -154,6 +158,26 @@ abstract class OutboxCases {
         });
 
         assertThat(delivered()).containsExactly("later", "1A");
+    }
+
+    @Test
+    void publishesTheMessagesOfALongSagaOnlyIfItCommits(
+            @Autowired Seats seats, @Autowired GlobalTransactionTemplate template) {
+        GlobalTransactionOptions options =
+                GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofDays(30));
+        Function<String, GlobalTransactionOptions> suspended =
+                seat -> options.withResume(template.execute(options, saga -> {
+                    seats.reserve(topic, seat);
+                    send("after " + seat);
+                    return Objects.requireNonNull(saga).suspend();
+                }));
+
+        template.execute(suspended.apply("1A"), saga -> true);
+        concordat.abortNextCommit();
+        assertThatThrownBy(() -> template.execute(suspended.apply("1B"), saga -> true))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+
+        assertThat(delivered()).containsExactlyInAnyOrder("1A", "after 1A");
     }
 
     @Test

@@ -42,9 +42,10 @@ public final class BranchRegistry {
     private boolean twoPhaseRequired;
     private volatile boolean locked;
 
-    private BranchRegistry(@Nullable BranchId ownBranch, ParticipantName self, boolean toleratesLostCalls) {
+    private BranchRegistry(
+            @Nullable BranchId ownBranch, @Nullable BranchId prefix, ParticipantName self, boolean toleratesLostCalls) {
         this.ownBranch = ownBranch;
-        this.ids = new BranchIdGenerator(ownBranch);
+        this.ids = new BranchIdGenerator(prefix);
         this.self = self;
         this.missingWork = new MissingWork(self, branches);
         this.toleratesLostCalls = toleratesLostCalls;
@@ -54,12 +55,17 @@ public final class BranchRegistry {
 
     /** Creates the registry of an initiator. */
     public static BranchRegistry ofInitiator(ParticipantName self, boolean toleratesLostCalls) {
-        return new BranchRegistry(null, self, toleratesLostCalls);
+        return new BranchRegistry(null, null, self, toleratesLostCalls);
+    }
+
+    /** Creates the registry of an initiator that resumes a saga. The prefix keeps its ids apart from those of earlier requests. */
+    public static BranchRegistry ofResumedSaga(BranchId prefix, ParticipantName self, boolean toleratesLostCalls) {
+        return new BranchRegistry(null, prefix, self, toleratesLostCalls);
     }
 
     /** Creates the registry of an incoming call that runs in branch {@code ownBranch}. */
     public static BranchRegistry ofCall(BranchId ownBranch, ParticipantName self) {
-        return new BranchRegistry(ownBranch, self, false);
+        return new BranchRegistry(ownBranch, ownBranch, self, false);
     }
 
     /** Returns the branch that this context runs in; empty for an initiator. */

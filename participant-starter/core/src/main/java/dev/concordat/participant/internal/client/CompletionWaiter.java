@@ -62,7 +62,7 @@ final class CompletionWaiter {
 
     private static List<String> unconfirmed(JsonValue branches, List<String> before) {
         List<String> open = branches.valueStream()
-                .filter(branch -> !List.of("committed", "read-only")
+                .filter(branch -> !List.of("committed", "aborted", "read-only")
                         .contains(branch.path("state").asString("")))
                 .map(branch -> branch.path("participant").asString(""))
                 .distinct()

@@ -141,6 +141,11 @@ public final class CoordinatorClient {
         return new LockClient(transport);
     }
 
+    /** Returns a client for sagas, which shares this one's connections. */
+    public SagaClient sagas() {
+        return new SagaClient(transport);
+    }
+
     /** Returns a client for long polls, which shares this one's connections and preferred node. */
     public PollClient polls() {
         return new PollClient(transport);

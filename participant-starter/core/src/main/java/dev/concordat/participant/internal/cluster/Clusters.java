@@ -69,6 +69,13 @@ public final class Clusters implements ClusterLookup {
         return owner.isDefault() ? defaultCluster : find(owner.id()).orElseThrow();
     }
 
+    /** Returns the cluster that has sent an order for this branch. */
+    public Cluster ownerOf(BranchKey branch) {
+        return branch.cluster() == null
+                ? defaultCluster
+                : find(branch.cluster()).orElseThrow();
+    }
+
     /** Whether the cluster that decides this branch is among these. */
     public boolean containsOwnerOf(BranchKey branch) {
         return branch.cluster() == null || find(branch.cluster()).isPresent();

@@ -48,6 +48,7 @@ public final class BranchScope {
     private volatile boolean hasRead;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile boolean lockedByCaller;
+    private volatile @Nullable SagaContext saga;
     private volatile @Nullable SnapshotHeader snapshot;
 
     /** Creates a scope whose participants prepare when their calls return. */
@@ -188,6 +189,16 @@ public final class BranchScope {
     /** Returns the time until the deadline, never negative. */
     public Duration timeLeft() {
         return Duration.ofNanos(Math.max(0, deadline - nanos.getAsLong()));
+    }
+
+    /** Makes this the scope of a saga, before any work runs in it. */
+    public void setSaga(SagaContext context) {
+        saga = context;
+    }
+
+    /** Returns the saga; empty for any other transaction. */
+    public Optional<SagaContext> saga() {
+        return Optional.ofNullable(saga);
     }
 
     /** Sets where this scope acquires locks. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LeaseReply.Kind;
@@ -85,6 +86,8 @@ final class ClusterDelivery {
                 () -> resource.inDoubt().stream()
                         .map(found -> found.branch())
                         .filter(cluster::owns)
+                        // A step holds no locks, and may stay open for days.
+                        .filter(key -> !StepIds.isStep(key.branch()))
                         .toList(),
                 backlog,
                 new InDoubtResolver(settings.participant(), resource, cluster, phaseTwo, Duration.ZERO)::run,

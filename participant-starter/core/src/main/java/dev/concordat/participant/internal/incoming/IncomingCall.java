@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.incoming;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.protocol.AbortHeader;
@@ -169,7 +170,10 @@ public final class IncomingCall {
         BranchRegistry registry = scope.branches();
         registry.seal();
         scope.endEnlistments(HeldEnlistment.Outcome.UNDONE);
-        List<BranchId> prepared = registry.preparedBranches();
+        // A step waits for its turn, because later steps may have run in other services.
+        List<BranchId> prepared = registry.preparedBranches().stream()
+                .filter(branch -> !StepIds.isStep(branch))
+                .toList();
         if (prepared.isEmpty()) {
             return registry.reportFailure(List.of());
         }

@@ -11,6 +11,7 @@ import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.ClusterIds;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param locks where called methods acquire locks
  * @param instance the name of this instance
  * @param holderLocator finds the instance that holds the local transaction of an earlier call
+ * @param sagas makes a scope part of its caller's saga
  */
 public record IncomingCalls(
         ParticipantName participant,
@@ -30,7 +32,8 @@ public record IncomingCalls(
         Withdrawal withdrawal,
         TransactionLocks locks,
         String instance,
-        HolderLocator holderLocator) {
+        HolderLocator holderLocator,
+        Consumer<BranchScope> sagas) {
 
     /** Creates the calls of a single instance with one cluster and no locks. */
     public IncomingCalls(
@@ -42,7 +45,10 @@ public record IncomingCalls(
                 withdrawal,
                 TransactionLocks.UNAVAILABLE,
                 "alone",
-                HolderLocator.NONE);
+                HolderLocator.NONE,
+                scope -> {
+                    throw new IllegalStateException("A saga needs coordinators");
+                });
     }
 
     /** Parses the value of {@link TransactionHeader#NAME}. */
@@ -83,6 +89,9 @@ public record IncomingCalls(
         BranchScope scope = new BranchScope(
                 header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
         scope.useLocks(locks);
+        if (header.saga()) {
+            sagas.accept(scope);
+        }
         if (header.locked()) {
             scope.markLockedByCaller();
         }

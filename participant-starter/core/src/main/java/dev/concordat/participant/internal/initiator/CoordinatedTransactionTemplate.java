@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.saga.Sagas;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -88,6 +89,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         SnapshotReader.validate(options);
         boolean active = BranchScope.current().isPresent();
         requireTransactionForLocks(options, active);
+        Sagas.validate(options);
         KeyedTransactions.requireOwnTransaction(options, active);
         return switch (options.propagation()) {
             case REQUIRED -> active ? join(options, callback) : beginUnlessStray(options, callback);
@@ -178,6 +180,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private <T extends @Nullable Object, E extends Throwable> T runNew(
             BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        initiator.beforeWork(scope, options);
         scope.useLocks(locks);
         onePhase.onBegin(scope, options);
         try {

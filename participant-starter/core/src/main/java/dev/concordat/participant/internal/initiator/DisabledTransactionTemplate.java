@@ -39,12 +39,18 @@ public final class DisabledTransactionTemplate implements GlobalTransactionTempl
         if (propagation == Propagation.NOT_SUPPORTED || propagation == Propagation.NEVER) {
             return callback.execute(null);
         }
-        return callback.execute(
-                new Placeholder(ids.next(), Objects.requireNonNullElse(options.timeout(), DEFAULT_TIMEOUT)));
+        return callback.execute(new Placeholder(
+                Objects.requireNonNullElseGet(options.resume(), ids::next),
+                Objects.requireNonNullElse(options.timeout(), DEFAULT_TIMEOUT)));
     }
 
     /** Gives an id to callbacks that rely on having a transaction. It never times out. */
     private record Placeholder(TransactionId id, Duration timeLeft) implements GlobalTransaction {
+
+        @Override
+        public TransactionId suspend() {
+            return id;
+        }
 
         @Override
         public boolean isRollbackOnly() {

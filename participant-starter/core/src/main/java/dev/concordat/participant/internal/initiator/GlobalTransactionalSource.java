@@ -28,10 +28,14 @@ final class GlobalTransactionalSource {
     record Attributes(
             GlobalTransactionOptions options,
             LockExpressions locks,
-            @Nullable KeyExpression key) {
+            @Nullable KeyExpression key,
+            @Nullable ResumeExpression resume) {
 
         GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
             GlobalTransactionOptions keyed = key == null ? options : key.apply(options, target, arguments);
+            if (resume != null) {
+                keyed = keyed.withResume(resume.evaluate(target, arguments));
+            }
             return locks.expressions().isEmpty()
                     ? keyed
                     : keyed.withLocks(locks.evaluate(target, arguments).toArray(String[]::new));
@@ -69,7 +73,8 @@ final class GlobalTransactionalSource {
                 .map(annotation -> new Attributes(
                         options(annotation, method, type),
                         LockExpressions.parse(method, annotation.locks()),
-                        KeyExpression.parse(annotation, method, type)));
+                        KeyExpression.parse(annotation, method, type),
+                        ResumeExpression.parse(method, annotation.resume())));
     }
 
     private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
@@ -91,7 +96,9 @@ final class GlobalTransactionalSource {
                 duration(annotation.awaitCompletion()),
                 List.of(annotation.snapshot()),
                 null,
-                List.of());
+                List.of(),
+                annotation.saga(),
+                null);
     }
 
     private static @Nullable Duration duration(String attribute) {

@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.saga.Sagas;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.AwaitHeader;
@@ -52,6 +53,7 @@ final class Initiator {
     private final IncompleteCommits incompleteCommits;
     private final Supplier<OwnBranches> ownBranches;
     private final InitiatorSettings settings;
+    private final Sagas sagas;
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
     private volatile boolean closed;
 
@@ -68,9 +70,10 @@ final class Initiator {
         this.clusters = clusters;
         this.incompleteCommits = incompleteCommits;
         this.settings = settings;
+        this.sagas = new Sagas(clusters, settings.participant());
     }
 
-    /** Begins a transaction without contacting the coordinators. */
+    /** Begins a transaction without contacting the coordinators, or resumes a saga. */
     BranchScope begin(GlobalTransactionOptions options) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
@@ -81,7 +84,7 @@ final class Initiator {
         }
         Duration timeout = options.timeout() == null ? settings.timeout() : options.timeout();
         BranchRegistry registry = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
-        TransactionId id = ids.next();
+        TransactionId id = options.resume() == null ? ids.next() : options.resume();
         LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
         PrepareMode prepare =
                 switch (options.prepare()) {
@@ -89,6 +92,9 @@ final class Initiator {
                     case ON_RETURN -> PrepareMode.ON_RETURN;
                     case ON_REQUEST -> PrepareMode.ON_REQUEST;
                 };
+        if (options.resume() != null) {
+            return sagas.resume(options.resume(), options.tolerateLostCalls(), prepare);
+        }
         boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
         return new BranchScope(
                 id,
@@ -97,6 +103,13 @@ final class Initiator {
                 System::nanoTime,
                 prepare,
                 locking ? clusters.defaultOwner() : clusters.choose(id));
+    }
+
+    /** Begins a new saga at the coordinators, now that its work is certain to run. */
+    void beforeWork(BranchScope scope, GlobalTransactionOptions options) {
+        if (options.saga() && options.resume() == null) {
+            sagas.begin(scope, options);
+        }
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */
@@ -129,8 +142,27 @@ final class Initiator {
         abortMisplaced(scope);
         execute(
                 scope,
-                scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent),
+                firstStep(scope, intent),
                 awaitCompletion == null ? settings.awaitCompletion() : awaitCompletion);
+    }
+
+    private CompletionPlan.Step firstStep(BranchScope scope, CompletionIntent intent) {
+        if (scope.saga().isEmpty()) {
+            return scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent);
+        }
+        CompletionPlan.Step step = CompletionPlan.ofSaga(intent);
+        return step instanceof CompletionPlan.Step.Commit commit
+                        && scope.saga().get().isSuspensionRequested()
+                ? suspend(scope, commit.branches())
+                : step;
+    }
+
+    private CompletionPlan.Step suspend(BranchScope scope, List<BranchRequest> branches) {
+        CommitReply failure = sagas.suspend(scope, branches).orElse(null);
+        if (failure instanceof CommitReply.Unknown) {
+            abortInBackground(scope, "outcome-unknown: the saga's suspension was not confirmed", branches, failure);
+        }
+        return failure == null ? new CompletionPlan.Step.Completed() : CompletionPlan.afterCommit(branches, failure);
     }
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
@@ -214,7 +246,9 @@ final class Initiator {
         List<BranchKey> ownKeys = ownPreparedBranches(scope, branches, maxWait);
         OwnBranches.Commit ownCommit =
                 ownKeys.isEmpty() ? null : ownBranches.get().beforeCommit(ownKeys);
+        // A saga may have enlisted branches that the list lacks.
         boolean soleWriter = ownCommit != null
+                && scope.saga().isEmpty()
                 && branches.stream()
                                 .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
                                 .count()

@@ -81,7 +81,11 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                             scope.transaction(),
                             wait,
                             remaining -> new TransactionLocksRequest(
-                                    locks, remaining, timeout(scope, maxTimeout), null, callee));
+                                    locks,
+                                    remaining,
+                                    scope.saga().isPresent() ? null : timeout(scope, maxTimeout),
+                                    null,
+                                    callee));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);

@@ -60,7 +60,7 @@ public final class LockGuards implements ParticipantResource {
      * @throws BranchRefusedException if the coordinators do not confirm it, as after an abort that has released the locks
      */
     public void enlist(BranchKey guarded) {
-        String id = guarded.branch().value() + SUFFIX;
+        String id = idOf(guarded.branch());
         if (id.length() > BranchId.MAX_LENGTH) {
             throw tooLarge(guarded, "its id is too long. Flatten the call chain");
         }
@@ -76,6 +76,11 @@ public final class LockGuards implements ParticipantResource {
         if (!reply.isOk()) {
             throw refused(guarded, reply.problem() + ": " + reply.detail());
         }
+    }
+
+    /** Returns the id of a branch's guard, which may exceed {@link BranchId#MAX_LENGTH}. */
+    public static String idOf(BranchId guarded) {
+        return guarded.value() + SUFFIX;
     }
 
     private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {

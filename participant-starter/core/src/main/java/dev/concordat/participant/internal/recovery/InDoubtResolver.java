@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.recovery;
 import dev.concordat.participant.internal.branch.InDoubtAges;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -31,6 +32,7 @@ public final class InDoubtResolver {
     private final PhaseTwo phaseTwo;
     private final RecoveryPlan.Limits limits;
     private final InDoubtAges waitingSince = new InDoubtAges();
+    private final StepBackOff steps = new StepBackOff(System::nanoTime);
     private Runnable onFinished = () -> {};
     private Runnable onLate = () -> {};
 
@@ -74,12 +76,18 @@ public final class InDoubtResolver {
             return;
         }
         if (inDoubt.stream()
+                .filter(branch -> !StepIds.isStep(branch.branch().branch()))
                 .anyMatch(
                         branch -> cluster.owns(branch.branch()) && branch.age().compareTo(LATE_THRESHOLD) > 0)) {
             onLate.run();
         }
-        RecoveryPlan plan =
-                new RecoveryPlan(participant, cluster.asOwner(true), inDoubt, waitingSince, System.nanoTime(), limits);
+        RecoveryPlan plan = new RecoveryPlan(
+                participant,
+                cluster.asOwner(true),
+                inDoubt.stream().filter(steps::tryInquire).toList(),
+                waitingSince,
+                System.nanoTime(),
+                limits);
         Step step = plan.start();
         while (!(step instanceof Step.Done)) {
             step = next(plan, step);

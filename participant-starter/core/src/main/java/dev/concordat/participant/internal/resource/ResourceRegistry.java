@@ -22,6 +22,7 @@ public final class ResourceRegistry {
     private final StoredKeys keys;
     private final Map<String, ParticipantResource> declared = new ConcurrentHashMap<>();
     private final Map<String, ParticipantResource> byName = new ConcurrentHashMap<>();
+    private final Map<String, ParticipantResource> stateless = new ConcurrentHashMap<>();
     private volatile Function<String, Optional<ParticipantResource>> fallback = name -> Optional.empty();
 
     /**
@@ -75,6 +76,11 @@ public final class ResourceRegistry {
         byName.putIfAbsent(name, StoredKeys.appliesTo(resource) ? new KeyedResource(resource, keys) : resource);
     }
 
+    /** Adds a resource that only receives orders. It stores nothing, so it needs no recovery. */
+    public void addStateless(ParticipantResource resource) {
+        stateless.put(resource.name(), resource);
+    }
+
     /** Sets the lookup for names that no resource has, such as the former name of one. */
     public void setFallback(Function<String, Optional<ParticipantResource>> lookup) {
         fallback = lookup;
@@ -98,7 +104,7 @@ public final class ResourceRegistry {
         Optional<String> name = ResourceTag.nameIn(branch.branch());
         return name.isEmpty()
                 ? Optional.of(defaultResource)
-                : name.map(byName::get).or(() -> name.flatMap(fallback));
+                : name.map(byName::get).or(() -> name.map(stateless::get)).or(() -> name.flatMap(fallback));
     }
 
     /** Returns the resource of all branches whose id names no other. */

@@ -2,8 +2,10 @@ package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
@@ -54,12 +56,27 @@ public final class ScopeEnlister implements Enlister {
             scope.branches().recordRollback(LocalWorkResolver.of(operation));
             throw refused;
         }
-        BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
+        BranchId branch = open(scope, resource.name(), operation);
         return Optional.of(new ScopeEnlistment(
                 scope,
                 branch,
                 LocalWorkResolver.of(operation),
                 !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
+    }
+
+    private static BranchId open(BranchScope scope, String resource, String operation) {
+        SagaContext saga = scope.saga().orElse(null);
+        if (saga == null || !StepIds.isStepResource(resource)) {
+            return scope.branches().openLocalIn(ResourceTag.of(resource));
+        }
+        BranchId step = scope.branches().openLocalIn(StepIds.tagOf(resource));
+        try {
+            saga.enlistStep(step);
+        } catch (RuntimeException e) {
+            scope.branches().recordRollback(step, LocalWorkResolver.of(operation));
+            throw e;
+        }
+        return step;
     }
 
     private void admit(BranchScope scope, ParticipantResource resource) {

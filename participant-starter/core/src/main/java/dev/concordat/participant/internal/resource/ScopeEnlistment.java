@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.BranchId;
@@ -50,6 +51,7 @@ final class ScopeEnlistment implements Enlistment {
     public void prepared() {
         end();
         scope.branches().recordVote(branch, Vote.PREPARED, work, "");
+        scope.saga().filter(saga -> !StepIds.isStep(branch)).ifPresent(saga -> saga.guard(branch));
     }
 
     @Override

@@ -1,12 +1,15 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.CompletingTransaction;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.participant.tcc.CannotCancelException;
+import dev.concordat.protocol.AbortResult;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,12 @@ final class TccResource {
 
     /** The record's state after an attempt to close it, which is null if there is no record, or why the attempt failed. */
     private record AttemptResult(
-            @Nullable State state, @Nullable String error) {}
+            @Nullable State state, @Nullable String error, boolean hazard) {
+
+        AttemptResult(@Nullable State state, @Nullable String error) {
+            this(state, error, false);
+        }
+    }
 
     TccResource(
             TccDatabase database,
@@ -104,13 +112,16 @@ final class TccResource {
     RollbackOutcome rollback(BranchKey branch) {
         AttemptResult attemptResult = attempt(branch, State.CANCELLED, resolved);
         if (attemptResult.error() != null) {
-            return RollbackOutcome.retry(attemptResult.error());
+            return new RollbackOutcome(
+                    attemptResult.hazard() ? AbortResult.HAZARD : AbortResult.RETRY, attemptResult.error());
         }
         // No state means that the key is taken by a branch of another cluster, which also rejects a late try.
         return attemptResult.state() == null || attemptResult.state() == State.CANCELLED
                 ? RollbackOutcome.done()
-                : RollbackOutcome.retry("the TCC branch is "
-                        + attemptResult.state().text() + " and cannot be cancelled; an operator must check it");
+                : new RollbackOutcome(
+                        StepIds.isStep(branch.branch()) ? AbortResult.HAZARD : AbortResult.RETRY,
+                        "the TCC branch is " + attemptResult.state().text()
+                                + " and cannot be cancelled; an operator must check it");
     }
 
     /** Runs the handler that an operator has named in the record. Its cluster may be gone, so it is not queried. */
@@ -149,6 +160,9 @@ final class TccResource {
                         null, "the record is unreachable, or locked by a running try or handler: " + e);
             }
             String error = handlers.recordFailure(attempt.method(), confirm, e);
+            if (!confirm && e instanceof CannotCancelException && StepIds.isStep(branch.branch())) {
+                return recordHazard(branch, error, e);
+            }
             if (attempt.hasStalled()) {
                 running.markBlocked(branch, error);
             } else {
@@ -167,6 +181,19 @@ final class TccResource {
         return new AttemptResult(state, null);
     }
 
+    /** The next order is an operator's retry, which must run the handler without a pause. */
+    private AttemptResult recordHazard(BranchKey branch, String error, Throwable failure) {
+        backOff.recordSuccess(branch);
+        running.clearBlocked(branch);
+        LOG.error(
+                "A saga step cannot be cancelled. Earlier steps wait until an operator retries or resolves it, transaction={}, branch={}",
+                branch.transaction(),
+                branch.branch(),
+                failure);
+        storeFailure(branch, error);
+        return new AttemptResult(null, error, true);
+    }
+
     private String recordFailure(BranchKey branch, String error, Throwable failure) {
         if (backOff.recordFailure(branch, error)) {
             LOG.warn(
@@ -176,6 +203,11 @@ final class TccResource {
                     error,
                     failure);
         }
+        storeFailure(branch, error);
+        return error;
+    }
+
+    private void storeFailure(BranchKey branch, String error) {
         try {
             database.inStoreTransaction(status -> {
                 database.store().recordFailure(branch, error);
@@ -184,6 +216,5 @@ final class TccResource {
         } catch (DataAccessException | TransactionException e) {
             LOG.debug("Could not record the failure of a TCC handler, branch={}", branch, e);
         }
-        return error;
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import java.time.Duration;
@@ -8,7 +9,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lists the open TCC branches of one database, less often while there are none. It also runs the after-completion callbacks of tries
@@ -24,7 +27,8 @@ final class TccScan {
     private final Set<BranchKey> awaited = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scanRequested = new AtomicBoolean(true);
     private volatile List<TccStore.OpenRecord> lastScan = List.of();
-    private volatile long scannedAt;
+    private volatile List<TccStore.OpenRecord> waitingSteps = List.of();
+    private volatile long fullScanAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
     private volatile boolean closed;
 
     TccScan(TccDatabase database, DeferredCallbacks callbacks) {
@@ -51,25 +55,31 @@ final class TccScan {
         }
     }
 
+    /** Waiting saga steps may be many, so they are listed only at the idle interval. */
     List<TccStore.OpenRecord> listOpen() {
-        boolean due = scanRequested.getAndSet(false)
-                || !lastScan.isEmpty()
-                || System.nanoTime() - scannedAt >= IDLE_INTERVAL.toNanos();
+        boolean full = System.nanoTime() - fullScanAt >= IDLE_INTERVAL.toNanos();
+        boolean due = scanRequested.getAndSet(false) || !lastScan.isEmpty() || full;
         if (closed || !due || !database.isSupported()) {
             return List.of();
         }
         List<TccStore.OpenRecord> found =
-                database.inStoreTransaction(status -> database.store().listOpen());
-        lastScan = found;
-        scannedAt = System.nanoTime();
-        findFinishedElsewhere(
-                found.stream().map(openRecord -> openRecord.branch().branch()).collect(Collectors.toSet()));
+                database.inStoreTransaction(status -> database.store().listOpen(full));
+        lastScan =
+                found.stream().filter(openRecord -> !openRecord.isWaitingStep()).toList();
+        if (full) {
+            waitingSteps =
+                    found.stream().filter(TccStore.OpenRecord::isWaitingStep).toList();
+            fullScanAt = System.nanoTime();
+        }
+        Set<BranchKey> open =
+                found.stream().map(openRecord -> openRecord.branch().branch()).collect(Collectors.toSet());
+        findFinishedElsewhere(branch -> !open.contains(branch) && (full || !StepIds.isStep(branch.branch())));
         return found;
     }
 
-    private void findFinishedElsewhere(Set<BranchKey> open) {
+    private void findFinishedElsewhere(Predicate<BranchKey> mayBeFinished) {
         awaited.removeIf(branch -> !callbacks.hasPending(branch));
-        awaited.stream().filter(branch -> !open.contains(branch)).forEach(branch -> database.inStoreTransaction(
+        awaited.stream().filter(mayBeFinished).forEach(branch -> database.inStoreTransaction(
                         status -> database.store().state(branch, false))
                 .filter(state -> state == State.CONFIRMED || state == State.CANCELLED)
                 .ifPresent(state -> onFinished(branch, state == State.CONFIRMED)));
@@ -77,7 +87,7 @@ final class TccScan {
 
     /** Returns the result of the last scan. */
     List<TccStore.OpenRecord> lastScan() {
-        return lastScan;
+        return Stream.concat(lastScan.stream(), waitingSteps.stream()).toList();
     }
 
     /** Stops scanning, because the application's pool is about to close. */

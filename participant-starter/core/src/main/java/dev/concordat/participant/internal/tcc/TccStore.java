@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
@@ -36,6 +37,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     private static final String IS_OPEN = UNINDEXED_STATE + " in ('trying', 'tried')";
     private static final String IS_TRIED = UNINDEXED_STATE + " = 'tried'";
 
+    private static final String IS_WAITING_STEP =
+            "(branch like '" + StepIds.likePattern() + "' and failures = 0 and resolution is null)";
     static final String COLUMNS =
             "(transaction_id, branch, participant, coordinator, name, state, arguments, timeout_ms)";
     static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
@@ -87,7 +90,15 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     record OpenRecord(
             PreparedBranch branch,
             boolean failing,
-            @Nullable String resolution) {}
+            @Nullable String resolution) {
+
+        /** Whether this is a saga step that only waits for its order, which may take days. */
+        boolean isWaitingStep() {
+            return !failing
+                    && resolution == null
+                    && StepIds.isStep(branch.branch().branch());
+        }
+    }
 
     /** The table names are qualified, because the application may change its schema between transactions. */
     TccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
@@ -205,12 +216,14 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 participant());
     }
 
-    /** Lists the open branches. Failing ones come last, so that they cannot crowd out the others. */
-    final List<OpenRecord> listOpen() {
+    /** Lists the open branches. Failing ones and then waiting steps come last, so that they cannot crowd out the others. */
+    final List<OpenRecord> listOpen(boolean withWaitingSteps) {
         return jdbc.query(
                 "select transaction_id, branch, coordinator, timeout_ms, failures, resolution, " + ageExpression()
                         + " as age from " + table
-                        + " where " + OPEN + " and participant = ? order by failures, transaction_id limit "
+                        + " where " + OPEN + " and participant = ?"
+                        + (withWaitingSteps ? "" : " and not " + IS_WAITING_STEP) + " order by " + IS_WAITING_STEP
+                        + ", failures, transaction_id limit "
                         + MAX_LISTED,
                 (row, number) -> new OpenRecord(
                         new PreparedBranch(

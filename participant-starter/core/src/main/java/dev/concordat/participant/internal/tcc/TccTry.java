@@ -19,6 +19,9 @@ import org.springframework.util.ClassUtils;
 /** Runs one try in a global transaction. It votes {@code prepared} once its work and its record are committed. */
 final class TccTry {
 
+    /** JPA takes a query timeout as an int of milliseconds, which a saga of 25 days would overflow. */
+    private static final int MAX_TIMEOUT_SECONDS = Integer.MAX_VALUE / 1_000;
+
     private final TccMethod method;
     private final TccResource resource;
     private final TccDatabase database;
@@ -106,7 +109,8 @@ final class TccTry {
     }
 
     private void guardIfLocked() {
-        if (!guarded && scope.hasLocked()) {
+        // The coordinators know a step, so they keep the locks for it without a guard.
+        if (!guarded && scope.hasLocked() && scope.saga().isEmpty()) {
             guards.enlist(enlistment.branch());
             guarded = true;
         }
@@ -165,7 +169,7 @@ final class TccTry {
             // The lock timeout of prepared branches does not apply, and the try may be waiting for its own global
             // transaction.
             definition.setTimeout(
-                    (int) Math.min(Integer.MAX_VALUE, enlistment.timeLeft().toSeconds() + 1));
+                    (int) Math.min(MAX_TIMEOUT_SECONDS, enlistment.timeLeft().toSeconds() + 1));
         }
         definition.setName(method.type().getName() + "." + method.method().getName());
         return definition;

@@ -23,7 +23,8 @@ final class Branch {
                 new ParticipantName(Problem.required(request.participant(), "participant")).value(),
                 request.vote(),
                 null,
-                request.instance());
+                request.instance(),
+                request.kind());
         this.vote = request.vote() == null ? null : Vote.fromWire(request.vote());
         if (request.callback() != null) {
             throw Problem.invalid("The in-memory coordinator sends no callbacks. Let the participant poll.");
@@ -44,6 +45,15 @@ final class Branch {
         return request.instance();
     }
 
+    boolean isStep() {
+        return request.kind() != null;
+    }
+
+    /** Returns the order that the branch gets. A step without a vote belongs to a failed call. */
+    synchronized Decision order(Decision decision) {
+        return isStep() && vote == null ? Decision.ABORT : decision;
+    }
+
     synchronized @Nullable Vote vote() {
         return vote;
     }
@@ -57,6 +67,7 @@ final class Branch {
         Vote thisVote = vote();
         Vote otherVote = other.vote();
         return participant().equals(other.participant())
+                && (instance() == null || other.instance() == null || instance().equals(other.instance()))
                 && (thisVote == null || otherVote == null || thisVote == otherVote);
     }
 
@@ -80,7 +91,7 @@ final class Branch {
         lastError = outcome.equals("done") ? null : detail;
     }
 
-    synchronized BranchView view(@Nullable Decision decision) {
+    synchronized BranchView view(@Nullable Decision decision, @Nullable String waitsFor) {
         return new BranchView(
                 id(),
                 participant(),
@@ -90,12 +101,14 @@ final class Branch {
                 lastError,
                 null,
                 null,
-                instance());
+                instance(),
+                request.kind(),
+                waitsFor);
     }
 
     private String state(@Nullable Decision decision) {
         if ("done".equals(result) || vote == Vote.REFUSED) {
-            return decision == Decision.COMMIT ? "committed" : "aborted";
+            return decision != null && order(decision) == Decision.COMMIT ? "committed" : "aborted";
         }
         if ("hazard".equals(result)) {
             return "hazard";

@@ -35,6 +35,9 @@ final class Dispatcher {
     @Nullable
     AbortReason collectVotes(Transaction transaction, Duration timeout) throws InterruptedException {
         for (Branch branch : transaction.branches()) {
+            if (branch.isStep()) {
+                continue;
+            }
             if (branch.vote() == null && isStub(branch)) {
                 branch.recordVote(Vote.PREPARED);
             } else if (branch.vote() == null) {
@@ -64,12 +67,13 @@ final class Dispatcher {
                 : leases.channel(branch.participant(), branch.instance()).isEmpty();
     }
 
-    /** Starts to deliver the decision to all branches concurrently. */
+    /** Starts to deliver the decision to all branches whose turn it is, concurrently. */
     void deliver(Transaction transaction, Decision decision) {
-        for (Branch branch : transaction.branches()) {
+        for (Branch branch : transaction.takeDue()) {
             threads.execute(() -> {
                 try {
-                    deliver(transaction.id(), branch, decision);
+                    deliver(transaction, branch, branch.order(decision));
+                    deliver(transaction, decision);
                 } catch (InterruptedException closing) {
                     Thread.currentThread().interrupt();
                 }
@@ -77,14 +81,15 @@ final class Dispatcher {
         }
     }
 
-    private void deliver(TransactionId id, Branch branch, Decision decision) throws InterruptedException {
+    private void deliver(Transaction transaction, Branch branch, Decision decision) throws InterruptedException {
+        TransactionId id = transaction.id();
         for (long pause = FIRST_PAUSE_MILLIS; branch.needsOrder(); pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
             faults.awaitRelease();
             if (faults.isDuplicating()) {
                 attempt(id, branch, decision);
             }
             BranchResult result = attempt(id, branch, decision);
-            branch.recordAttempt(result.result(), result.detail());
+            transaction.recordAttempt(branch, result);
             if (branch.needsOrder()) {
                 Thread.sleep(pause);
             }

@@ -1,6 +1,7 @@
 package dev.concordat.test.internal.coordinator;
 
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Outcome;
@@ -8,10 +9,13 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.protocol.Vote;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A global transaction: its branches and its decision, which never changes. Thread-safe. */
@@ -22,11 +26,21 @@ final class Transaction {
     private final @Nullable Instant deadline;
     private final Instant createdAt = Instant.now();
     private final Map<String, Branch> branches = new LinkedHashMap<>();
+    private final Set<Branch> dispatched = new HashSet<>();
+    private final Kind kind;
     private @Nullable Decision decision;
     private @Nullable AbortReason reason;
     private @Nullable Instant decidedAt;
 
-    Transaction(TransactionId id, @Nullable String name, @Nullable Instant deadline) {
+    enum Kind {
+        ORDINARY,
+        SAGA,
+        /** A saga that may outlast {@code max-lifetime}, and so cannot have prepared branches. */
+        LONG_SAGA
+    }
+
+    Transaction(TransactionId id, @Nullable String name, @Nullable Instant deadline, Kind kind) {
+        this.kind = kind;
         this.id = id;
         this.name = name;
         this.deadline = deadline;
@@ -52,6 +66,16 @@ final class Transaction {
     synchronized boolean enlist(Branch branch) {
         if (decision != null) {
             throw Problem.conflict("transaction-decided", "The transaction is already decided.");
+        }
+        if (branch.isStep() && kind == Kind.ORDINARY) {
+            throw Problem.conflict("saga-conflict", "Only a saga has steps.");
+        }
+        if (kind == Kind.LONG_SAGA
+                && !branches.getOrDefault(branch.id(), branch).isStep()
+                && branch.vote() != Vote.READ_ONLY) {
+            throw Problem.conflict(
+                    "saga-conflict",
+                    "A saga whose timeout exceeds max-lifetime can have only steps. Use @TccBranch, or a timeout of at most an hour.");
         }
         boolean isNew = !branches.containsKey(branch.id());
         merge(List.of(branch));
@@ -89,12 +113,56 @@ final class Transaction {
         return true;
     }
 
+    /** Returns the branches whose turn has come since the last call. */
+    synchronized List<Branch> takeDue() {
+        List<Branch> due = branches().stream()
+                .filter(branch -> waitsFor(branch) == null && !dispatched.contains(branch))
+                .toList();
+        dispatched.addAll(due);
+        return due;
+    }
+
+    /** Whether a branch whose turn it is has not had an attempt yet. */
+    synchronized boolean awaitsFirstAttempt() {
+        return branches().stream().anyMatch(branch -> waitsFor(branch) == null && branch.awaitsFirstAttempt());
+    }
+
+    /** Synchronized with the queries that compare several branches. */
+    synchronized void recordAttempt(Branch branch, BranchResult result) {
+        branch.recordAttempt(result.result(), result.detail());
+    }
+
+    /** Returns the branch that must end before this step is cancelled; null if there is none. */
+    private @Nullable String waitsFor(Branch step) {
+        if (!isCancelledStep(step) || !step.isOpen()) {
+            return null;
+        }
+        List<Branch> all = branches();
+        return Stream.concat(
+                        all.stream().skip(all.indexOf(step) + 1L).filter(this::isCancelledStep),
+                        all.stream().filter(branch -> !branch.isStep()))
+                .filter(Branch::isOpen)
+                .map(Branch::id)
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    private boolean isCancelledStep(Branch branch) {
+        return decision != null && branch.isStep() && branch.order(decision) == Decision.ABORT;
+    }
+
     /** Returns the outcome of a branch. A branch that a commit does not list is aborted. */
     synchronized Outcome outcome(String branch, @Nullable String participant) {
         if (decision == null) {
             return Outcome.PENDING;
         }
         Branch listed = branches.get(branch);
+        if (listed != null
+                && isCancelledStep(listed)
+                && listed.isOpen()
+                && (waitsFor(listed) != null || !listed.needsOrder())) {
+            return Outcome.PENDING;
+        }
         return decision == Decision.COMMIT
                         && listed != null
                         && listed.vote() == Vote.PREPARED
@@ -114,9 +182,13 @@ final class Transaction {
                 deadline,
                 decidedAt,
                 null,
-                branches.values().stream().map(branch -> branch.view(decision)).toList(),
+                branches.values().stream()
+                        .map(branch -> branch.view(decision, waitsFor(branch)))
+                        .toList(),
                 List.of(),
-                null);
+                null,
+                null,
+                kind == Kind.ORDINARY ? null : Boolean.TRUE);
     }
 
     private String status() {

@@ -42,6 +42,10 @@ final class TransactionRoutes {
                 "GET",
                 "/v1/transactions/*",
                 request -> Response.ok(transactions.get(id(request)).view()));
+        router.add(
+                "PUT",
+                "/v1/sagas/*",
+                request -> new Response(201, transactions.beginSaga(id(request), request.body(BeginRequest.class))));
         router.add("POST", "/v1/transactions/*/branches", this::enlist);
         router.add(
                 "POST", "/v1/transactions/*/commit", request -> commit(id(request), request.body(CommitRequest.class)));

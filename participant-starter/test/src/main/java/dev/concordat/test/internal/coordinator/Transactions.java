@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration MAX_LIFETIME = Duration.ofHours(1);
+    private static final Duration MAX_SAGA_LIFETIME = Duration.ofDays(30);
 
     /** Shorter than the starter's request timeout and abort budget. */
     private static final Duration COMMIT_WAIT = Duration.ofSeconds(4);
@@ -49,11 +51,24 @@ public final class Transactions {
         return TransactionId.of(System.currentTimeMillis(), random);
     }
 
+    TransactionView beginSaga(TransactionId id, BeginRequest request) {
+        Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
+        if (timeout.compareTo(MAX_SAGA_LIFETIME) > 0) {
+            throw Problem.invalid("The timeout must be at most max-saga-lifetime, " + MAX_SAGA_LIFETIME + ".");
+        }
+        return begin(
+                id, request, timeout.compareTo(MAX_LIFETIME) > 0 ? Transaction.Kind.LONG_SAGA : Transaction.Kind.SAGA);
+    }
+
     TransactionView begin(TransactionId id, BeginRequest request) {
+        return begin(id, request, Transaction.Kind.ORDINARY);
+    }
+
+    private TransactionView begin(TransactionId id, BeginRequest request, Transaction.Kind kind) {
         Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
         return all.computeIfAbsent(
                         id,
-                        key -> new Transaction(id, request.name(), Instant.now().plus(timeout)))
+                        key -> new Transaction(id, request.name(), Instant.now().plus(timeout), kind))
                 .view();
     }
 
@@ -73,7 +88,7 @@ public final class Transactions {
     }
 
     private Transaction getOrCreate(TransactionId id) {
-        all.computeIfAbsent(id, key -> new Transaction(key, null, null));
+        all.computeIfAbsent(id, key -> new Transaction(key, null, null, Transaction.Kind.ORDINARY));
         return get(id);
     }
 
@@ -119,7 +134,8 @@ public final class Transactions {
     /** Counts the branches of a participant that have yet to acknowledge a decision. */
     long openBranches(String participant) {
         return snapshot().stream()
-                .flatMap(transaction -> transaction.branches().stream())
+                .flatMap(transaction -> transaction.branches().stream()
+                        .filter(branch -> !branch.isStep() || transaction.decision() != null))
                 .filter(branch -> branch.participant().equals(participant) && branch.isOpen())
                 .count();
     }
@@ -156,9 +172,7 @@ public final class Transactions {
 
     /** Waits for one attempt per branch, so that a test sees the outcome in its databases as soon as the call returns. */
     private TransactionView awaitPhaseTwo(Transaction transaction, Duration timeout) {
-        Wait.until(
-                timeout,
-                () -> faults.isHolding() || transaction.branches().stream().noneMatch(Branch::awaitsFirstAttempt));
+        Wait.until(timeout, () -> faults.isHolding() || !transaction.awaitsFirstAttempt());
         return transaction.view();
     }
 

@@ -79,6 +79,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
             return;
         }
         callbacks.defer(key());
+        scope().saga().ifPresent(saga -> saga.guard(id()));
         transaction().branches().repeatedCallHint().recordPrepared(key().transaction(), work.definition());
         if (result.failure() == null) {
             LOG.debug("Branch prepared, transaction={}, branch={}", key().transaction(), id());

@@ -181,6 +181,7 @@ public final class HeldWork extends LocalBranch {
         }
         scope().branches().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
         held.deferCallbacks(this);
+        scope().saga().ifPresent(saga -> saga.guard(key().branch()));
     }
 
     @Override

@@ -1,0 +1,34 @@
+package dev.concordat.participant;
+
+import dev.concordat.protocol.TransactionId;
+
+/** Thrown when a saga cannot be resumed. The method has not run. */
+public class SagaNotSuspendedException extends GlobalTransactionException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final State state;
+
+    /** The state in which the saga was found. */
+    public enum State {
+        /** Another request is running in it, or has died without suspending it. */
+        RUNNING,
+        /** It has committed, so this request is probably a duplicate. */
+        COMMITTED,
+        /** The id is not that of a saga, or the saga has finished and is forgotten. */
+        NOT_FOUND,
+        /** No coordinator accepted the request. */
+        UNAVAILABLE
+    }
+
+    /** Creates an exception whose message states the cause and the fix. */
+    public SagaNotSuspendedException(TransactionId transaction, State state, String message) {
+        super(transaction, message, null);
+        this.state = state;
+    }
+
+    /** Returns the state in which the saga was found. */
+    public State state() {
+        return state;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.concordat.participant.internal.saga;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.client.SagaClient;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+
+/** Enlists the steps and guards of one scope at the coordinators, so that an abort finds them without the initiator. Thread-safe. */
+final class EnlistingSaga implements SagaContext {
+
+    private final BranchScope scope;
+    private final SagaClient coordinators;
+    private final ParticipantName participant;
+    private final @Nullable String suspensionRefusal;
+    private final Set<BranchId> guarded = ConcurrentHashMap.newKeySet();
+    private volatile boolean suspensionRequested;
+
+    /** {@code suspensionRefusal} explains why this scope cannot suspend the saga; null if it can. */
+    EnlistingSaga(
+            BranchScope scope,
+            SagaClient coordinators,
+            ParticipantName participant,
+            @Nullable String suspensionRefusal) {
+        this.scope = scope;
+        this.coordinators = coordinators;
+        this.participant = participant;
+        this.suspensionRefusal = suspensionRefusal;
+    }
+
+    @Override
+    public void enlistStep(BranchId step) {
+        String refused = "the step " + step + " did not run, because ";
+        scope.branches().globalAbortCause().ifPresent(cause -> {
+            throw new BranchRefusedException(
+                    scope.transaction(), refused + "the saga must abort: " + cause.detail(), null);
+        });
+        SagaClient.Reply reply =
+                coordinators.enlist(scope.transaction(), BranchRequest.step(step.value(), participant.value()));
+        if (reply.isOk()) {
+            return;
+        }
+        String message = refused + "it could not be enlisted: " + reply.detail();
+        if (reply.abortReason().equals(AbortHeader.TOO_LARGE)) {
+            abort(AbortHeader.TOO_LARGE, message);
+        }
+        throw reply.isLost()
+                ? BranchRefusedException.overloaded(scope.transaction(), message, null)
+                : new BranchRefusedException(scope.transaction(), message, null);
+    }
+
+    /** The branch itself cannot be enlisted, because a commit would then include it even if its call fails. */
+    @Override
+    public void guard(BranchId branch) {
+        String id = LockGuards.idOf(branch);
+        String subject = "branch " + branch + " of " + participant + " is not a step, and could not join the saga: ";
+        if (id.length() > BranchId.MAX_LENGTH) {
+            abort(AbortHeader.TOO_LARGE, subject + "its id is too long. Flatten the call chain");
+        } else if (guarded.add(branch)) {
+            SagaClient.Reply reply = coordinators.enlist(
+                    scope.transaction(), new BranchRequest(id, participant.value(), Vote.PREPARED.wireName(), null));
+            if (!reply.isOk()) {
+                abort(reply.abortReason(), subject + reply.detail());
+            }
+        }
+    }
+
+    private void abort(String reason, String detail) {
+        scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
+    }
+
+    @Override
+    public void requestSuspension() {
+        if (suspensionRefusal != null) {
+            throw new IllegalTransactionStateException(suspensionRefusal);
+        }
+        if (scope.branches().isSealed()) {
+            throw new IllegalTransactionStateException(
+                    "Saga " + scope.transaction() + " has left its method. Call suspend() before that returns");
+        }
+        suspensionRequested = true;
+    }
+
+    @Override
+    public boolean isSuspensionRequested() {
+        return suspensionRequested;
+    }
+}

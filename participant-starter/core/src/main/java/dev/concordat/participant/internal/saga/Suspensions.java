@@ -1,0 +1,158 @@
+package dev.concordat.participant.internal.saga;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.SagaNotSuspendedException;
+import dev.concordat.participant.SagaNotSuspendedException.State;
+import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.client.SagaClient;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.json.JsonValue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets one request at a time run in a saga (ADR 82). Otherwise a commit could cancel the steps of a request that has not stored its
+ * votes yet. The n-th suspension ends with the read-only branch {@code suspended.n}, and the one request that enlists {@code resumed.n}
+ * continues. Thread-safe.
+ */
+record Suspensions(Clusters clusters, ParticipantName participant) {
+
+    private static final String SUSPENDED = "suspended.";
+    private static final String RESUMED = "resumed.";
+
+    /** A callback may arrive before the request that caused it has suspended the saga. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
+    private static final long PAUSE_MILLIS = 50;
+
+    /** The right to continue a saga, with branch ids below {@code prefix}. */
+    record Claim(OwningCluster cluster, Instant deadline, BranchId prefix) {}
+
+    private record Found(Cluster cluster, JsonValue view) {}
+
+    Optional<CommitReply> suspend(BranchScope scope, List<BranchRequest> branches) {
+        SagaClient coordinators = clusters.get(scope.cluster()).client().sagas();
+        SagaClient.Reply reply = coordinators.find(scope.transaction());
+        if (reply.isOk() && reply.body().hasNonNull("reason")) {
+            return Optional.of(
+                    new CommitReply.Aborted(reply.body().path("reason").asString("")));
+        }
+        for (int i = 0; i < branches.size() && reply.isOk(); i++) {
+            reply = coordinators.enlist(scope.transaction(), branches.get(i));
+        }
+        String failed = "the saga could not be suspended: ";
+        if (reply.isOk() && reply.body().path("branches").valueStream().count() + 2 > Limits.MAX_BRANCHES) {
+            return Optional.of(new CommitReply.NothingDecided(
+                    AbortHeader.TOO_LARGE,
+                    failed + "suspending and resuming need two of its " + Limits.MAX_BRANCHES + " branches"));
+        }
+        if (reply.isOk()) {
+            reply = coordinators.enlist(
+                    scope.transaction(), marker(SUSPENDED + (count(reply.body(), RESUMED) + 1), null));
+            if (!reply.isOk()) {
+                // An earlier attempt may have succeeded, after which another request could commit.
+                return Optional.of(
+                        new CommitReply.Unknown("the saga's suspension was not confirmed: " + reply.detail()));
+            }
+        }
+        return reply.isOk()
+                ? Optional.empty()
+                : Optional.of(new CommitReply.NothingDecided(reply.abortReason(), failed + reply.detail()));
+    }
+
+    Claim claim(TransactionId id) {
+        long start = System.nanoTime();
+        do {
+            Found found = findActive(id);
+            long number = count(found.view(), SUSPENDED);
+            if (number > count(found.view(), RESUMED) && tryClaim(id, found.cluster(), number)) {
+                return new Claim(
+                        clusters.hasMultiple() ? found.cluster().asOwner(true) : clusters.defaultOwner(),
+                        Instant.parse(found.view().path("deadline").asString("")),
+                        new BranchId("r" + number));
+            }
+        } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
+        throw notResumed(
+                id,
+                State.RUNNING,
+                "another request is running in it. Retry later. If that request has died, the saga aborts at its deadline");
+    }
+
+    /** The random instance name distinguishes a repetition of this request from another request's claim. */
+    private boolean tryClaim(TransactionId id, Cluster cluster, long number) {
+        SagaClient.Reply reply = cluster.client()
+                .sagas()
+                .enlist(id, marker(RESUMED + number, UUID.randomUUID().toString()));
+        if (!reply.isOk() && !reply.isConflict()) {
+            throw notResumed(id, State.UNAVAILABLE, reply.detail());
+        }
+        return reply.isOk();
+    }
+
+    private Found findActive(TransactionId id) {
+        String failure = null;
+        for (Cluster cluster : clusters.all()) {
+            SagaClient.Reply reply = cluster.client().sagas().find(id);
+            if (reply.isOk() && reply.body().path("saga").asBoolean(false)) {
+                requireActive(id, reply.body());
+                return new Found(cluster, reply.body());
+            }
+            failure = reply.isOk() || reply.isNotFound() ? failure : reply.detail();
+        }
+        throw failure == null
+                ? notResumed(
+                        id,
+                        State.NOT_FOUND,
+                        "the coordinators have no saga with this id. It may have finished and been forgotten")
+                : notResumed(id, State.UNAVAILABLE, failure);
+    }
+
+    private static void requireActive(TransactionId id, JsonValue view) {
+        if (view.hasNonNull("reason")) {
+            throw new GlobalTransactionAbortedException(
+                    id, view.path("reason").asString(""), "the saga cannot be resumed", null);
+        }
+        if (view.hasNonNull("decision")) {
+            throw notResumed(id, State.COMMITTED, "it has already committed");
+        }
+    }
+
+    private BranchRequest marker(String id, @Nullable String instance) {
+        return new BranchRequest(id, participant.value(), Vote.READ_ONLY.wireName(), null, instance);
+    }
+
+    private static long count(JsonValue view, String prefix) {
+        return view.path("branches")
+                .valueStream()
+                .filter(branch -> branch.path("branch").asString("").startsWith(prefix))
+                .count();
+    }
+
+    private static SagaNotSuspendedException notResumed(TransactionId id, State state, String cause) {
+        return new SagaNotSuspendedException(id, state, "the saga was not resumed: " + cause);
+    }
+
+    private static boolean pause() {
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
