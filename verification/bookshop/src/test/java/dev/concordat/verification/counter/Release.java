@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/releases}, so
  * each version is built once.
  */
-record Release(Path directory) {
+public record Release(Path directory) {
 
     private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
     private static final Path LOG = Path.of("target/site-logs/release-build.log");
@@ -29,7 +29,7 @@ record Release(Path directory) {
             "db-migrations/target/concordat-db-migrations-0.1.0-SNAPSHOT.jar");
 
     /** Builds the commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
-    static Release of(String commit) throws IOException, InterruptedException {
+    public static Release of(String commit) throws IOException, InterruptedException {
         Release release = new Release(Path.of("target/releases", commit).toAbsolutePath());
         if (!Files.exists(release.directory)) {
             release.build(commit);
@@ -37,12 +37,12 @@ record Release(Path directory) {
         return release;
     }
 
-    Path coordinator() {
+    public Path coordinator() {
         return kept(COORDINATOR);
     }
 
     /** The starter and the modules that it depends on. */
-    List<Path> starter() {
+    public List<Path> starter() {
         return STARTER.stream().map(this::kept).filter(Files::exists).toList();
     }
 
