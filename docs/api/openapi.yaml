@@ -837,6 +837,70 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/sagas:
+    post:
+      tags:
+      - Transactions
+      summary: Begin a saga with a new id
+      description: "A saga is a transaction whose steps are cancelled one at a time,\
+        \ last first. The default timeout is PT60S, and the maximum is max-saga-lifetime."
+      operationId: beginSaga
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SagaRequest"
+      responses:
+        "201":
+          description: begun; Location is its URL
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/sagas/{id}:
+    put:
+      tags:
+      - Transactions
+      summary: Begin a saga with the given id
+      description: "Idempotent: a repeated request changes neither the name nor the\
+        \ deadline."
+      operationId: beginSagaWithId
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SagaRequest"
+      responses:
+        "201":
+          description: begun; Location is its URL
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        "200":
+          description: already begun
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/transactions:
     get:
       tags:
@@ -977,7 +1041,8 @@ paths:
       - Transactions
       summary: "Enlist a branch, or add its vote"
       description: "If the branch has no vote, the coordinator requests it from the\
-        \ participant at commit."
+        \ participant at commit. A saga's step (kind: step) is enlisted before its\
+        \ work, and is cancelled unless it has a vote."
       operationId: enlist
       parameters:
       - name: id
@@ -1262,6 +1327,91 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/LockView"
+    SagaRequest:
+      type: object
+      properties:
+        name:
+          type: string
+        timeout:
+          type: string
+          format: duration
+    BranchView:
+      type: object
+      properties:
+        branch:
+          type: string
+        participant:
+          type: string
+        vote:
+          type: string
+        state:
+          type: string
+        attempts:
+          type: integer
+          format: int32
+        lastError:
+          type: string
+        nextAttemptAt:
+          type: string
+          format: date-time
+        acknowledgedAt:
+          type: string
+          format: date-time
+        instance:
+          type: string
+        kind:
+          type: string
+        waitsFor:
+          type: string
+    TimelineEvent:
+      type: object
+      properties:
+        at:
+          type: string
+          format: date-time
+        event:
+          type: string
+        detail:
+          type: string
+    TransactionView:
+      type: object
+      properties:
+        transaction:
+          type: string
+        name:
+          type: string
+        status:
+          type: string
+        decision:
+          type: string
+        reason:
+          type: string
+        createdAt:
+          type: string
+          format: date-time
+        deadline:
+          type: string
+          format: date-time
+        decidedAt:
+          type: string
+          format: date-time
+        completedAt:
+          type: string
+          format: date-time
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchView"
+        timeline:
+          type: array
+          items:
+            $ref: "#/components/schemas/TimelineEvent"
+        summary:
+          type: boolean
+        trace:
+          type: string
+        saga:
+          type: boolean
     DatabaseRef:
       type: object
       properties:
@@ -1484,77 +1634,6 @@ components:
         timeout:
           type: string
           format: duration
-    BranchView:
-      type: object
-      properties:
-        branch:
-          type: string
-        participant:
-          type: string
-        vote:
-          type: string
-        state:
-          type: string
-        attempts:
-          type: integer
-          format: int32
-        lastError:
-          type: string
-        nextAttemptAt:
-          type: string
-          format: date-time
-        acknowledgedAt:
-          type: string
-          format: date-time
-        instance:
-          type: string
-    TimelineEvent:
-      type: object
-      properties:
-        at:
-          type: string
-          format: date-time
-        event:
-          type: string
-        detail:
-          type: string
-    TransactionView:
-      type: object
-      properties:
-        transaction:
-          type: string
-        name:
-          type: string
-        status:
-          type: string
-        decision:
-          type: string
-        reason:
-          type: string
-        createdAt:
-          type: string
-          format: date-time
-        deadline:
-          type: string
-          format: date-time
-        decidedAt:
-          type: string
-          format: date-time
-        completedAt:
-          type: string
-          format: date-time
-        branches:
-          type: array
-          items:
-            $ref: "#/components/schemas/BranchView"
-        timeline:
-          type: array
-          items:
-            $ref: "#/components/schemas/TimelineEvent"
-        summary:
-          type: boolean
-        trace:
-          type: string
     NoContent: {}
     BranchRequest:
       type: object
@@ -1568,6 +1647,8 @@ components:
         callback:
           type: string
         instance:
+          type: string
+        kind:
           type: string
     CommitRequest:
       type: object
@@ -1983,6 +2064,8 @@ components:
           type: boolean
         trace:
           type: string
+        saga:
+          type: boolean
         recordedAt:
           type: string
           format: date-time
@@ -2031,12 +2114,12 @@ components:
         \ url-not-allowed (403), foreign-origin (403), not-found (404), transaction-unknown\
         \ (404), branch-unknown (404), lock-not-held (404), history-off (404), method-not-allowed\
         \ (405), not-acceptable (406), transaction-aborted (409), transaction-committed\
-        \ (409), transaction-decided (409), branch-conflict (409), membership-conflict\
-        \ (409), database-conflict (409), not-resolvable (409), lock-held (409), lock-lost\
-        \ (409), outcome-forgotten (410), too-large (413), unsupported-media-type\
-        \ (415), foreign-host (421), rate-limited (429), internal-error (500), unavailable\
-        \ (503), overloaded (503), cut-unavailable (503), history-unavailable (503),\
-        \ outcome-unknown (504). This node explains it there."
+        \ (409), transaction-decided (409), branch-conflict (409), saga-conflict (409),\
+        \ membership-conflict (409), database-conflict (409), not-resolvable (409),\
+        \ lock-held (409), lock-lost (409), outcome-forgotten (410), too-large (413),\
+        \ unsupported-media-type (415), foreign-host (421), rate-limited (429), internal-error\
+        \ (500), unavailable (503), overloaded (503), cut-unavailable (503), history-unavailable\
+        \ (503), outcome-unknown (504). This node explains it there."
       properties:
         type:
           type: string

@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: concordat-coordinator, severity: critical}
             exp_annotations:
-              summary: '2 branches wait for an operator: their participants cannot prove the outcome'
+              summary: '2 branches wait for an operator: their participants cannot prove the outcome or cancel a step'
               runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-transaction-does-not-end
   - name: ConcordatOperatorNeeded is silent
     interval: 5s
@@ -84,6 +84,26 @@ tests:
     alert_rule_test:
       - eval_time: 2m
         alertname: ConcordatOperatorNeeded
+        exp_alerts: []
+  - name: ConcordatSagaBlocked is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_sagas_blocked{job="concordat-coordinator",instance="n1"}', values: '2x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatSagaBlocked
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: '2 sagas cannot cancel a step, so their earlier steps wait'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-saga-is-blocked
+  - name: ConcordatSagaBlocked is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_sagas_blocked{job="concordat-coordinator",instance="n1"}', values: '0x30 1x30'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatSagaBlocked
         exp_alerts: []
   - name: ConcordatParticipantOutOfReach is raised
     interval: 5s

@@ -33,8 +33,16 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} branches wait for an operator: their participants cannot prove the outcome'
+          summary: '{{ $value }} branches wait for an operator: their participants cannot prove the outcome or cancel a step'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-transaction-does-not-end
+
+      - alert: ConcordatSagaBlocked
+        expr: max by (job) (concordat_sagas_blocked) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} sagas cannot cancel a step, so their earlier steps wait'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-saga-is-blocked
 
       - alert: ConcordatParticipantOutOfReach
         expr: max by (job) (concordat_participants_unreachable) > 0

@@ -2,7 +2,7 @@
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
-import { errorInWords, isOpen } from './explain.js'
+import { errorInWords, isOpen, orderOf } from './explain.js'
 import { ask, forOperators, icon, toast } from './ui.js'
 
 const RETRIES_AT_ONCE = 8
@@ -25,7 +25,7 @@ async function answer(id) {
     }
     const told = open.find(branch => branch.lastError && branch.attempts > before.get(branch.branch))
     if (told) {
-      return told.state === 'hazard' ? `${told.participant} still cannot prove it.` : errorInWords(told.participant, told.lastError)
+      return told.state === 'hazard' ? `${told.participant} still cannot ${orderOf(asked, told) === 'abort' ? 'cancel its step' : 'prove it'}.` : errorInWords(told.participant, told.lastError)
     }
   }
   return 'There is no response yet.'
@@ -89,7 +89,7 @@ export function consequence(branch, decision, outcome) {
   const record = `This records that branch ${branch.branch} at ${branch.participant} is ${outcome}. ${branch.participant} is not notified, and nothing changes in its database.`
   return agrees
     ? { agrees, text: `${record} That matches the decision, so the transaction is consistent.` }
-    : { agrees, text: `${record} But the decision is to ${decision}, and the other branches follow it: the transaction is then only partially applied. It is safer to go back, make the change at ${branch.participant} by hand, and record that it is there.` }
+    : { agrees, text: `${record} But the decision is to ${decision}, and the other branches follow it: the transaction is then only partially applied. It is safer to go back, ${decision === 'commit' ? 'make' : 'undo'} the change at ${branch.participant} by hand, and record that it is ${decision === 'commit' ? '' : 'not '}there.` }
 }
 
 /**
@@ -162,7 +162,7 @@ const questions = (transaction, branch, given, set) => html`
   </label>`
 
 function confirmation(transaction, branch, given) {
-  const { agrees, text } = consequence(branch, transaction.decision, given.outcome)
+  const { agrees, text } = consequence(branch, orderOf(transaction, branch), given.outcome)
   return html`
     <p class=${agrees ? '' : 'problem'}>${agrees ? nothing : icon('triangle')} ${text}</p>
     <blockquote>${given.reason}</blockquote>

@@ -11,6 +11,31 @@ export const isOpen = branch => ['enlisted', 'prepared', 'hazard'].includes(bran
 export const isStuck = transaction => transaction.decision !== undefined
   && transaction.branches.some(branch => branch.state === 'hazard' || (isOpen(branch) && branch.lastError))
 
+export const isStep = branch => branch.kind === 'step'
+
+/** The decision as it applies to one branch: even a commit cancels a step that has no vote. */
+export const orderOf = (transaction, branch) => (transaction.decision && isStep(branch) && !branch.vote ? 'abort' : transaction.decision)
+
+const isToBeCancelled = (transaction, branch) => isStep(branch) && orderOf(transaction, branch) === 'abort'
+
+/** Describes how far a saga's step has come. */
+export function progress(transaction, step) {
+  const cancel = isToBeCancelled(transaction, step)
+  if (!isOpen(step)) {
+    return { committed: 'confirmed', aborted: 'cancelled', 'read-only': 'nothing to undo' }[step.state] ?? 'resolved'
+  }
+  if (!transaction.decision) {
+    return step.vote ? 'done' : 'started'
+  }
+  if (step.waitsFor) {
+    return `waits for branch ${step.waitsFor}`
+  }
+  if (step.lastError) {
+    return cancel ? 'cancel failed' : 'confirm failed'
+  }
+  return cancel ? 'cancelling' : 'confirming'
+}
+
 const REASONS = {
   'vote-refused': 'a participant refused',
   'participant-unreachable': 'a participant could not be reached for its vote',
@@ -56,6 +81,9 @@ export function resolvable(branch, participants) {
   if (!isOpen(branch)) {
     return { allowed: false, why: 'It has completed.' }
   }
+  if (isStep(branch) && (branch.state === 'hazard' || branch.lastError?.startsWith('retry'))) {
+    return { allowed: true, why: `The handler of ${branch.participant} fails.` }
+  }
   if (branch.state === 'hazard') {
     return { allowed: true, why: `${branch.participant} cannot prove its outcome.` }
   }
@@ -92,7 +120,7 @@ export function recorded({ event, detail }) {
 function ended(transaction) {
   const records = transaction.timeline.map(recorded).filter(Boolean)
   const told = records.map(({ branch, outcome, who, reason }) => `Branch ${branch} was recorded as ${outcome} by ${who}: ${reason}`).join('. ')
-  if (records.some(({ outcome }) => outcome !== transaction.status)) {
+  if (records.some(({ branch, outcome }) => (outcome === 'committed') !== (orderOf(transaction, transaction.branches.find(one => one.branch === branch) ?? {}) === 'commit'))) {
     return {
       tone: 'warning',
       headline: `The decision was to ${transaction.decision}, but a branch has the opposite outcome.`,
@@ -103,7 +131,7 @@ function ended(transaction) {
   }
   const ending = transaction.status === 'committed'
     ? quiet('It is committed everywhere.', 'Nothing to do.')
-    : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, 'Nothing to do here: none of its work took effect. Its initiator can do the work again.')
+    : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.`)
   const words = transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
   return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }
 }
@@ -113,11 +141,21 @@ export function explain(transaction, now) {
   if (transaction.status === 'active') {
     return undecided(transaction, now)
   }
-  const open = transaction.branches.filter(isOpen)
+  const open = transaction.branches.filter(branch => isOpen(branch) && !branch.waitsFor)
   if (!open.length) {
     return ended(transaction)
   }
   const hazards = open.filter(branch => branch.state === 'hazard')
+  const stopped = hazards.find(branch => isToBeCancelled(transaction, branch))
+  if (stopped) {
+    return {
+      tone: 'alarm',
+      headline: `${stopped.participant} cannot cancel its step.`,
+      meaning: 'Steps are cancelled last first, so the earlier ones wait. This cancel is not retried automatically.',
+      next: 'Fix the cause of the error and retry. Or undo the step manually, and record that its change is not there.',
+      act: true,
+    }
+  }
   const verb = transaction.decision === 'commit' ? 'commit' : 'abort'
   if (hazards.length) {
     const names = [...new Set(hazards.map(branch => branch.participant))]
@@ -138,7 +176,7 @@ export function explain(transaction, now) {
   return {
     tone: 'warning',
     headline: errorInWords(branch.participant, branch.lastError),
-    meaning: `Nothing is lost: the decision to ${verb} is final. Until ${branch.participant} receives it, the rows that the transaction changed there stay locked.`,
+    meaning: `Nothing is lost: the decision to ${verb} is final. Until ${branch.participant} receives it, ${isStep(branch) ? 'its step stays open' : 'the rows that the transaction changed there stay locked'}.`,
     next: cure(branch.participant, branch.lastError),
     act: true,
   }

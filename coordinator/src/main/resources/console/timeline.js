@@ -18,7 +18,7 @@ const WORDS = {
   'commit-decided': 'decided to commit',
   'abort-decided': 'decided to abort',
   'branch-acknowledged': 'done',
-  'branch-hazard': 'cannot prove it',
+  'branch-hazard': 'needs an operator',
   'retry-requested': 'retried by an operator',
   'branch-resolved': 'resolved by an operator',
   completed: 'completed',

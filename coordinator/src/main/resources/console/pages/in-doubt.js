@@ -27,6 +27,9 @@ const steps = participant => ({ title: 'Steps', kind: 'steps', cell: debt =>
   (debt.state === 'hazard' ? resolveButton(debt, { ...debt, participant }, 'Record what you found …') : nothing) })
 
 function matter({ participant, hazards, shown: [first] }) {
+  if (hazards && first.decision === 'abort') {
+    return [`${participant} cannot cancel a step of a saga.`, 'Fix the cause of the error and retry, or undo the step manually and record that.']
+  }
   return hazards
     ? [`${participant} cannot prove that its part of ${plural(hazards, 'transaction')} was committed.`,
       'Check its data; “Record what you found” says how. If the proof is available again, retry instead.']

@@ -3,7 +3,7 @@
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
 import { live, now, viewer } from '../live.js'
-import { explain, isOpen, resolvable } from '../explain.js'
+import { explain, isOpen, isStep, progress, resolvable } from '../explain.js'
 import { at, duration, local, since } from '../format.js'
 import { failure, forOperators, icon, loading, onlyOperators, state, status, table, toast } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
@@ -46,6 +46,16 @@ export default ({ paint, argument: id }) => {
     { title: 'Answer', cell: branch => answer(branch, participants) },
   ]
 
+  function steps() {
+    const all = shown.branches.filter(isStep)
+    return html`<h2>Steps</h2>
+      ${all.length ? table('Steps', [
+        { title: 'Step', cell: step => all.indexOf(step) + 1 },
+        ...columns().slice(0, 2),
+        { title: 'Progress', cell: step => state(step.state, progress(shown, step)) },
+      ], all, step => step.branch) : html`<p class="none">No step has started.</p>`}`
+  }
+
   const record = branch => resolveButton(shown, branch, `Record what you found at ${branch.participant} …`, poll)
 
   /**
@@ -55,7 +65,7 @@ export default ({ paint, argument: id }) => {
   function byHand(branch) {
     const { allowed, why } = resolvable(branch, participants)
     return html`<p class="buttons">${allowed ? record(branch) : nothing}
-      <span class="hint">${allowed ? `Only if ${branch.participant} will never come back: otherwise it completes branch ${branch.branch} itself.` : why}</span></p>`
+      <span class="hint">${allowed ? `Only if ${branch.participant} ${isStep(branch) ? 'can never complete this step' : 'will never come back'}: otherwise it completes branch ${branch.branch} itself.` : why}</span></p>`
   }
 
   function matter() {
@@ -121,9 +131,10 @@ export default ({ paint, argument: id }) => {
         ${fact('Took', shown.completedAt ? duration(Date.parse(shown.completedAt) - Date.parse(shown.createdAt)) : html`${since(shown.createdAt)} so far`)}
         ${fact('Deadline', !shown.decision && shown.deadline && at(shown.deadline))}
       </dl>
+      ${shown.saga ? steps() : nothing}
       <h2>Branches</h2>
       ${shown.branches.length ? table('Branches', columns(), shown.branches, branch => branch.branch) : html`<p class="none">No participant has joined.</p>`}
-      ${shown.decision ? forOperators(shown.branches.filter(branch => isOpen(branch) && branch.state !== 'hazard').map(byHand)) : nothing}
+      ${shown.decision ? forOperators(shown.branches.filter(branch => isOpen(branch) && !branch.waitsFor && branch.state !== 'hazard').map(byHand)) : nothing}
       ${errors().map(branch => html`<p class="evidence"><span class="muted">Last error of ${branch.participant}, branch ${branch.branch}</span> <samp>${branch.lastError}</samp></p>`)}
       <h2>Timeline</h2>
       ${shown.summary ? nothing : timeline(shown, now())}

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Finding.Description;
+import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 import java.time.Duration;
@@ -45,10 +46,16 @@ final class Advice {
         List<NextStep> steps = new ArrayList<>();
         view.branches().stream()
                 .filter(ParticipantBacklog::isHazard)
-                .forEach(branch -> steps.addAll(ofHazard(view.transaction(), branch)));
+                .forEach(branch -> steps.addAll(
+                        Steps.isToBeCancelled(view, branch)
+                                ? ofFailedCancel(view.transaction(), branch)
+                                : ofHazard(view.transaction(), branch)));
         view.branches().stream()
-                .filter(branch -> ParticipantBacklog.isOpen(branch) && !ParticipantBacklog.isHazard(branch))
-                .forEach(branch -> steps.addAll(ofUndelivered(view.transaction(), branch)));
+                .filter(branch -> ParticipantBacklog.isAwaited(branch) && !ParticipantBacklog.isHazard(branch))
+                .forEach(branch -> steps.addAll(
+                        Steps.isToBeCancelled(view, branch) && isRejected(branch)
+                                ? ofFailedCancel(view.transaction(), branch)
+                                : ofUndelivered(view.transaction(), branch)));
         return steps.isEmpty() ? List.of(NextStep.of("Nothing: it has ended.")) : steps;
     }
 
@@ -62,6 +69,27 @@ final class Advice {
         }
         return NextStep.of("Nothing: its initiator decides"
                 + (deadline == null ? "." : ", or it is aborted in " + Ages.since(now, deadline) + "."));
+    }
+
+    /** Whether the participant has received the order and could not execute it. */
+    private static boolean isRejected(BranchView branch) {
+        return branch.lastError() != null && branch.lastError().startsWith("retry");
+    }
+
+    private static List<NextStep> ofFailedCancel(String transaction, BranchView step) {
+        return List.of(
+                NextStep.of(
+                        "Step " + step.branch() + ": " + step.participant()
+                                + " cannot cancel it, so earlier steps wait. Fix the cause of its error, and retry:",
+                        "retry",
+                        transaction),
+                NextStep.of(
+                        "Or undo the step manually and record that, after which the earlier steps are cancelled:",
+                        "resolve",
+                        transaction,
+                        step.branch(),
+                        "--outcome=aborted",
+                        "--reason=" + REASON_PLACEHOLDER));
     }
 
     private static List<NextStep> ofHazard(String transaction, BranchView branch) {
@@ -98,7 +126,7 @@ final class Advice {
         String advice;
         if (error == null) {
             advice = "Nothing yet: the decision is being delivered to " + participant + ".";
-        } else if (error.startsWith("retry")) {
+        } else if (isRejected(branch)) {
             advice = participant + " is running but cannot execute the decision: fix the cause of its error.";
         } else if (error.contains("Foreign cluster")) {
             advice = participant

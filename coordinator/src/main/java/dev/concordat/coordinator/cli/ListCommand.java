@@ -175,7 +175,7 @@ final class ListCommand implements ShellCommand {
             return "its decision";
         }
         String open = view.branches().stream()
-                .filter(ParticipantBacklog::isOpen)
+                .filter(ParticipantBacklog::isAwaited)
                 .map(branch -> branch.participant() + (ParticipantBacklog.isHazard(branch) ? " (HAZARD)" : ""))
                 .distinct()
                 .collect(Collectors.joining(", "));

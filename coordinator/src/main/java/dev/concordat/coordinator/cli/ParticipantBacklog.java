@@ -38,6 +38,11 @@ record ParticipantBacklog(
                 || branch.state().equals("enlisted");
     }
 
+    /** Whether the branch is open, and is not a step that waits for its turn. */
+    static boolean isAwaited(BranchView branch) {
+        return isOpen(branch) && branch.waitsFor() == null;
+    }
+
     static boolean isHazard(BranchView branch) {
         return branch.state().equals("hazard");
     }
@@ -48,7 +53,7 @@ record ParticipantBacklog(
         decided.stream()
                 .sorted(Comparator.comparing(ParticipantBacklog::decidedAt))
                 .forEach(view -> view.branches().stream()
-                        .filter(ParticipantBacklog::isOpen)
+                        .filter(ParticipantBacklog::isAwaited)
                         .forEach(branch -> byParticipant.merge(
                                 branch.participant(), ofBranch(view, branch), ParticipantBacklog::merge)));
         return byParticipant.values().stream().sorted(WORST_FIRST).toList();

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Printable;
@@ -100,7 +101,7 @@ final class ResolveCommand implements ShellCommand {
 
     /** Describes the consequences of resolving the branch with this outcome. */
     static String describeConsequences(TransactionView view, BranchView branch, String outcome) {
-        String decision = String.valueOf(view.decision());
+        String decision = Steps.isToBeCancelled(view, branch) ? "abort" : String.valueOf(view.decision());
         boolean contradicts = !outcome.startsWith(decision);
         return "The decision is to " + decision + ". You state that branch " + branch.branch() + " of "
                 + branch.participant() + " is " + outcome + " there. " + branch.participant()

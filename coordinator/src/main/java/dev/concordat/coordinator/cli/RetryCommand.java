@@ -54,7 +54,7 @@ final class RetryCommand implements ShellCommand {
         before.branches().forEach(branch -> attempts.put(branch.branch(), branch.attempts()));
         return current.decision() != null
                 && current.branches().stream()
-                        .filter(branch -> ParticipantBacklog.isOpen(branch) && !ParticipantBacklog.isHazard(branch))
+                        .filter(branch -> ParticipantBacklog.isAwaited(branch) && !ParticipantBacklog.isHazard(branch))
                         .anyMatch(branch -> branch.attempts() <= attempts.getOrDefault(branch.branch(), 0));
     }
 
@@ -62,7 +62,8 @@ final class RetryCommand implements ShellCommand {
         if (view.decision() == null) {
             return "There was nothing to deliver: nothing is decided yet.";
         }
-        long open = view.branches().stream().filter(ParticipantBacklog::isOpen).count();
+        long open =
+                view.branches().stream().filter(ParticipantBacklog::isAwaited).count();
         if (open == 0) {
             return "Done: every branch has acknowledged.";
         }
@@ -70,7 +71,7 @@ final class RetryCommand implements ShellCommand {
                 + String.join(
                         ", ",
                         view.branches().stream()
-                                .filter(ParticipantBacklog::isOpen)
+                                .filter(ParticipantBacklog::isAwaited)
                                 .map(BranchView::participant)
                                 .distinct()
                                 .toList())

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Paragraph;
 import dev.concordat.coordinator.cli.client.Printable;
@@ -16,7 +17,7 @@ final class TransactionText {
     private TransactionText() {}
 
     static String of(TransactionView view, Instant now, Invocation invocation) {
-        StringBuilder text = new StringBuilder("transaction " + view.transaction()
+        StringBuilder text = new StringBuilder((view.saga() == null ? "transaction " : "saga ") + view.transaction()
                 + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
                 + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
                 + (view.reason() == null ? "" : ", " + view.reason())
@@ -45,9 +46,9 @@ final class TransactionText {
         }
         Table table = new Table("branch", "participant", "vote", "state", ">attempts", "next attempt");
         view.branches().stream()
-                .sorted(Comparator.comparing(branch -> !ParticipantBacklog.isOpen(branch)))
+                .sorted(Comparator.comparing(branch -> view.saga() == null && !ParticipantBacklog.isOpen(branch)))
                 .forEach(branch -> table.addRow(
-                        branch.branch(),
+                        branch.branch() + (Steps.isStep(branch) ? " (step)" : ""),
                         branch.participant(),
                         branch.vote() == null ? "-" : branch.vote(),
                         branch.state(),
@@ -57,6 +58,9 @@ final class TransactionText {
     }
 
     private static String nextAttempt(BranchView branch, Instant now) {
+        if (branch.waitsFor() != null) {
+            return "after branch " + branch.waitsFor();
+        }
         @Nullable Instant nextAttempt = branch.nextAttemptAt();
         if (!ParticipantBacklog.isOpen(branch) || nextAttempt == null) {
             return ParticipantBacklog.isHazard(branch) ? "by an operator only" : "-";

@@ -16,6 +16,7 @@ import org.springframework.util.unit.DataSize;
  * @param dataDir Directory for this node's log and snapshots. Not shared with other nodes.
  * @param url URL at which clients reach this node. Derived from server.address and server.port by default.
  * @param maxLifetime Maximum transaction timeout, and the age at which an unknown transaction id counts as forgotten.
+ * @param maxSagaLifetime Maximum timeout of a saga. The same on all nodes.
  * @param maxLockTtl Maximum ttl of a timed lock. Defaults to seven days, or to max-lifetime if that is longer.
  * @param awaitLimit Maximum time that a commit request waits for its branches to acknowledge.
  * @param outcomeRetention How long finished transactions are kept. At least max-lifetime, which is the default.
@@ -31,6 +32,7 @@ public record ConcordatProperties(
         @DefaultValue Restore restore,
         @DefaultValue Participants participants,
         @DefaultValue("PT1H") Duration maxLifetime,
+        @DefaultValue("P30D") Duration maxSagaLifetime,
         @Nullable Duration maxLockTtl,
         @DefaultValue("PT5S") Duration awaitLimit,
         @Nullable Duration outcomeRetention,

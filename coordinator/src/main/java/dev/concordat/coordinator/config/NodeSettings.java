@@ -29,6 +29,7 @@ record NodeSettings(
         Duration electionTimeout,
         boolean joining,
         Policy policy,
+        Duration maxSagaLifetime,
         Duration maxLockTtl,
         Duration awaitLimit,
         AllowedUrls allowedUrls,

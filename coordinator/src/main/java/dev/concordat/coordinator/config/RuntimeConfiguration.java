@@ -18,6 +18,7 @@ import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
 import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.runtime.SagaLimits;
 import dev.concordat.coordinator.runtime.TransactionAdmission;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
@@ -74,6 +75,11 @@ class RuntimeConfiguration {
         PolicyAdoption adoption = new PolicyAdoption(settings.policy(), proposer);
         feed.subscribe(adoption);
         return adoption;
+    }
+
+    @Bean
+    SagaLimits sagaLimits(NodeSettings settings) {
+        return new SagaLimits(settings.maxSagaLifetime());
     }
 
     @Bean

@@ -70,6 +70,11 @@ final class SettingsReader {
                         MAX_ELECTION_TIMEOUT),
                 raft.joining(),
                 policy(),
+                requireInRange(
+                        "concordat.max-saga-lifetime",
+                        properties.maxSagaLifetime(),
+                        Duration.ofSeconds(1),
+                        MAX_DURATION),
                 maxLockTtl(),
                 requireInRange("concordat.await-limit", properties.awaitLimit(), Duration.ZERO, MAX_AWAIT_LIMIT),
                 allowedUrls(),

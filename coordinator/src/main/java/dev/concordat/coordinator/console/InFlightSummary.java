@@ -77,7 +77,7 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             List<StuckTransactions.StuckParticipant> shown =
                     participants.subList(0, Math.min(participants.size(), MAX_PARTICIPANTS_SHOWN));
             return new InFlightSummary(
-                    active,
+                    active + state.table().activeSagas(),
                     committing,
                     aborting,
                     new StuckTransactions(
@@ -109,7 +109,7 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             }
             boolean hasStuckBranch = false;
             for (Branch branch : decided.branches().all()) {
-                if (isStuck(branch, decided.decidedAt())) {
+                if (decided.blockerOf(branch) == null && isStuck(branch, decided.decidedAt())) {
                     hasStuckBranch = true;
                     byParticipant
                             .computeIfAbsent(branch.participant(), name -> new ParticipantTotals())
@@ -165,7 +165,7 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
                     decided.header().name(),
                     branch.id().value(),
                     branch.state().wireName(),
-                    decided.decision().wireName(),
+                    branch.orderAfter(decided.decision()).wireName(),
                     decided.decidedAt().instant(),
                     branch.delivery().attempts(),
                     branch.delivery().lastError(),

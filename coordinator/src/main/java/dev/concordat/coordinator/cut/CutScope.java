@@ -69,7 +69,8 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
         for (TransactionId id : state.table().unfinished()) {
             if (state.table().find(id) instanceof Committing committing) {
                 committing.branches().all().stream()
-                        .filter(branch -> branch.isOpen() && contains(branch.spec()))
+                        .filter(branch ->
+                                branch.isOpen() && !branch.awaitsCancel(Decision.COMMIT) && contains(branch.spec()))
                         .forEach(branch -> open.add(new OpenBranch(committing, branch)));
             }
         }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.dispatch;
 
+import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.CommitResult;
@@ -13,7 +14,7 @@ sealed interface DeliveryResult {
     /** The participant executed the decision. */
     record Done() implements DeliveryResult {}
 
-    /** The participant cannot prove the branch's outcome. */
+    /** The participant cannot prove the branch's outcome, or cannot cancel the step. */
     record Hazard(@Nullable String detail) implements DeliveryResult {}
 
     /**
@@ -29,7 +30,10 @@ sealed interface DeliveryResult {
         switch (result) {
             case CallResult.Answered answered -> {
                 Map<BranchKey, BranchResult> results = ResultIndex.of(deliveryCall.branches(), answered.results());
-                deliveryCall.branches().forEach(key -> responses.put(key, read(deliveryCall.verb(), results.get(key))));
+                for (Delivery delivery : deliveryCall.deliveries()) {
+                    BranchKey key = DeliveryCall.key(delivery);
+                    responses.put(key, read(deliveryCall.verb(), delivery.step(), results.get(key)));
+                }
             }
             case CallResult.Unusable unusable -> fill(deliveryCall, responses, new Failed(unusable.reason(), false));
             case CallResult.NoAnswer noResponse -> fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
@@ -44,7 +48,7 @@ sealed interface DeliveryResult {
         deliveryCall.branches().forEach(key -> responses.put(key, failure));
     }
 
-    private static DeliveryResult read(Verb verb, @Nullable BranchResult result) {
+    private static DeliveryResult read(Verb verb, boolean step, @Nullable BranchResult result) {
         if (result == null) {
             return new Failed("the answer has no result for this branch", false);
         }
@@ -59,7 +63,8 @@ sealed interface DeliveryResult {
                 case ABORT ->
                     switch (AbortResult.fromWire(result.result())) {
                         case DONE -> new Done();
-                        case RETRY, HAZARD -> retry(result);
+                        case RETRY -> retry(result);
+                        case HAZARD -> step ? new Hazard(result.detail()) : retry(result);
                     };
                 case PREPARE -> throw new IllegalArgumentException("a vote is no answer to a decision");
             };

@@ -11,6 +11,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.Undelivered;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -230,9 +231,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     private void submit(Term originTerm, DeliveryPlan.Report report) {
-        boolean releasesLocks = report.command() instanceof Command.Acknowledge acknowledge
-                && latest.locks().isHolder(acknowledge.id());
-        CompletableFuture<Reply> recorded = releasesLocks || isAwaited.getAsBoolean()
+        boolean unblocksWork = report.command() instanceof Command.Acknowledge acknowledge
+                && (latest.locks().isHolder(acknowledge.id()) || blocksStep(acknowledge));
+        CompletableFuture<Reply> recorded = unblocksWork || isAwaited.getAsBoolean()
                 ? proposer.submit(report.command())
                 : proposer.submitBatched(report.command());
         var unused = recorded.whenComplete((reply, failure) -> {
@@ -240,6 +241,13 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
                 offer(new Event.Submitted(originTerm, report.awaited(), failure == null ? reply : null));
             }
         });
+    }
+
+    /** Whether a step waits for this acknowledgement, which then must not wait for a batch. */
+    private boolean blocksStep(Command.Acknowledge acknowledge) {
+        return latest.table().find(acknowledge.id()) instanceof Undelivered open
+                && open.isSaga()
+                && open.branches().all().stream().anyMatch(branch -> open.blockerOf(branch) != null);
     }
 
     private void startCall(Term originTerm, DeliveryCall deliveryCall) {

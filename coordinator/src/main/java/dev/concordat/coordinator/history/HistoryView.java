@@ -27,6 +27,7 @@ record HistoryView(
         List<TimelineEvent> timeline,
         @Nullable Boolean summary,
         @Nullable String trace,
+        @Nullable Boolean saga,
         Instant recordedAt) {
 
     HistoryView {
@@ -49,6 +50,7 @@ record HistoryView(
                 view.timeline(),
                 view.summary(),
                 view.trace(),
+                view.saga(),
                 recordedAt);
     }
 }

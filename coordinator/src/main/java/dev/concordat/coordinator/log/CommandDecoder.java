@@ -57,13 +57,14 @@ final class CommandDecoder {
                 new TransactionId(from.getTransaction()),
                 from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 ValueCodec.decode(from.getTimeout()),
-                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
+                from.getSaga());
     }
 
     private static Command decode(CommandRecord.Enlist from) {
         return new Command.Enlist(
                 new TransactionId(from.getTransaction()),
-                ValueCodec.decode(from.getBranch()),
+                BranchSpecCache.decode(from.getBranch()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
     }
 

@@ -44,7 +44,8 @@ final class CommandEncoder {
     static CommandRecord.Begin encode(Command.Begin from) {
         CommandRecord.Begin.Builder builder = CommandRecord.Begin.newBuilder()
                 .setTransaction(from.id().value())
-                .setTimeout(ValueCodec.encode(from.timeout()));
+                .setTimeout(ValueCodec.encode(from.timeout()))
+                .setSaga(from.saga());
         if (from.name() != null) {
             builder.setName(from.name());
         }

@@ -28,6 +28,7 @@ public final class FeatureLevels {
     private static final int JOINT_ENTRIES = 4;
     private static final int POLLING = 5;
     private static final int LOCKS = 6;
+    private static final int SAGAS = 8;
     private static final int NEWEST = 8;
 
     private FeatureLevels() {}
@@ -42,12 +43,19 @@ public final class FeatureLevels {
 
     /** Returns the level required to write these branches. */
     public static int neededBy(List<BranchSpec> branches) {
+        int level = FIRST;
         for (BranchSpec branch : branches) {
-            if (branch.instance() != null) {
-                return HELD_BRANCHES;
+            if (branch.step()) {
+                return SAGAS;
             }
+            level = branch.instance() == null ? level : HELD_BRANCHES;
         }
-        return FIRST;
+        return level;
+    }
+
+    /** Returns the level required to write sagas and their steps. */
+    public static int neededBySagas() {
+        return SAGAS;
     }
 
     /** Returns the level required to write an entry that contains other entries. */
@@ -103,7 +111,7 @@ public final class FeatureLevels {
                         neededBy(decide.owner()),
                         neededBy(decide.operator()),
                         neededBy(decide.trace()));
-            case Command.Begin begin -> neededBy(begin.owner());
+            case Command.Begin begin -> begin.saga() ? SAGAS : neededBy(begin.owner());
             case Command.Retry retry -> neededBy(retry.operator());
             case Command.RecordAction record -> OWNERS;
             case Command.AbortIfExpired other -> FIRST;

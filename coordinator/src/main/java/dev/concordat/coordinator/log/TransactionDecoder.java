@@ -6,6 +6,7 @@ import dev.concordat.coordinator.log.wire.EndedRecord;
 import dev.concordat.coordinator.log.wire.EventKindRecord;
 import dev.concordat.coordinator.log.wire.EventRecord;
 import dev.concordat.coordinator.log.wire.OutlineRecord;
+import dev.concordat.coordinator.log.wire.TransactionKindRecord;
 import dev.concordat.coordinator.log.wire.TransactionRecord;
 import dev.concordat.coordinator.transaction.Aborted;
 import dev.concordat.coordinator.transaction.Aborting;
@@ -23,6 +24,7 @@ import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.coordinator.transaction.Timeline;
 import dev.concordat.coordinator.transaction.TransactionEvent;
+import dev.concordat.coordinator.transaction.TransactionKind;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 
@@ -42,7 +44,8 @@ final class TransactionDecoder {
                 from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 from.hasDeadlineMillis() ? new LogTime(from.getDeadlineMillis()) : null,
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
-                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null);
+                from.hasTrace() ? TraceParent.parse(from.getTrace()) : null,
+                decode(from.getKind()));
         Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
         Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
@@ -81,7 +84,8 @@ final class TransactionDecoder {
                 from.hasReason() ? ValueCodec.decode(from.getReason()) : null,
                 new Branches(from.getBranchesList().stream()
                         .map(TransactionDecoder::decode)
-                        .toList()));
+                        .toList()),
+                decode(from.getKind()));
     }
 
     private static Aborting aborting(
@@ -131,6 +135,15 @@ final class TransactionDecoder {
     private static TransactionEvent decode(EventRecord from) {
         return new TransactionEvent(
                 new LogTime(from.getAtMillis()), decode(from.getKind()), from.hasDetail() ? from.getDetail() : null);
+    }
+
+    private static TransactionKind decode(TransactionKindRecord kind) {
+        return switch (kind) {
+            case TRANSACTION_KIND_UNSPECIFIED -> TransactionKind.ORDINARY;
+            case TRANSACTION_KIND_SAGA -> TransactionKind.SAGA;
+            case TRANSACTION_KIND_LONG_SAGA -> TransactionKind.LONG_SAGA;
+            case UNRECOGNIZED -> throw ValueCodec.unknown("kind of a transaction");
+        };
     }
 
     private static BranchState decode(BranchStateRecord state) {

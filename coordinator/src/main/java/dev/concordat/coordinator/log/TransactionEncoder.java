@@ -6,6 +6,7 @@ import dev.concordat.coordinator.log.wire.EndedRecord;
 import dev.concordat.coordinator.log.wire.EventKindRecord;
 import dev.concordat.coordinator.log.wire.EventRecord;
 import dev.concordat.coordinator.log.wire.OutlineRecord;
+import dev.concordat.coordinator.log.wire.TransactionKindRecord;
 import dev.concordat.coordinator.log.wire.TransactionRecord;
 import dev.concordat.coordinator.transaction.Aborted;
 import dev.concordat.coordinator.transaction.Aborting;
@@ -20,6 +21,7 @@ import dev.concordat.coordinator.transaction.Header;
 import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.coordinator.transaction.TransactionEvent;
+import dev.concordat.coordinator.transaction.TransactionKind;
 
 /** Encodes transactions for a snapshot. The inverse of {@link TransactionDecoder}. */
 final class TransactionEncoder {
@@ -68,7 +70,7 @@ final class TransactionEncoder {
     }
 
     private static OutlineRecord encode(Outline outline) {
-        OutlineRecord.Builder builder = OutlineRecord.newBuilder();
+        OutlineRecord.Builder builder = OutlineRecord.newBuilder().setKind(encode(outline.kind()));
         if (outline.name() != null) {
             builder.setName(outline.name());
         }
@@ -83,7 +85,7 @@ final class TransactionEncoder {
     }
 
     private static void addHeader(Header header, TransactionRecord.Builder builder) {
-        builder.setId(header.id().value());
+        builder.setId(header.id().value()).setKind(encode(header.kind()));
         if (header.name() != null) {
             builder.setName(header.name());
         }
@@ -126,6 +128,14 @@ final class TransactionEncoder {
             builder.setDetail(event.detail());
         }
         return builder.build();
+    }
+
+    private static TransactionKindRecord encode(TransactionKind kind) {
+        return switch (kind) {
+            case ORDINARY -> TransactionKindRecord.TRANSACTION_KIND_UNSPECIFIED;
+            case SAGA -> TransactionKindRecord.TRANSACTION_KIND_SAGA;
+            case LONG_SAGA -> TransactionKindRecord.TRANSACTION_KIND_LONG_SAGA;
+        };
     }
 
     private static BranchStateRecord encode(BranchState state) {

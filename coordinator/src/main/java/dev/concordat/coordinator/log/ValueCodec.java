@@ -67,6 +67,7 @@ final class ValueCodec {
     static BranchSpecRecord encode(BranchSpec spec) {
         BranchSpecRecord.Builder record = BranchSpecRecord.newBuilder()
                 .setBranch(spec.branch().value())
+                .setStep(spec.step())
                 .setParticipant(spec.participant().value());
         if (spec.callback() != null) {
             record.setCallback(spec.callback());
@@ -86,7 +87,8 @@ final class ValueCodec {
                 new ParticipantName(intern(spec.getParticipant())),
                 spec.hasCallback() ? intern(spec.getCallback()) : null,
                 spec.hasVote() ? decode(spec.getVote()) : null,
-                spec.hasInstance() ? intern(spec.getInstance()) : null);
+                spec.hasInstance() ? intern(spec.getInstance()) : null,
+                spec.getStep());
     }
 
     static ResolutionRecord encode(Resolution resolution) {

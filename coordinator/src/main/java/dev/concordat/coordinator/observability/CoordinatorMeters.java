@@ -44,7 +44,7 @@ final class CoordinatorMeters implements AppliedListener {
 
     /** Caches the result for the gauges of one scrape. The reference is weak so that an old state can be collected. */
     private volatile CachedSummary cache =
-            new CachedSummary(new WeakReference<>(null), new OutstandingDeliveries(0, null));
+            new CachedSummary(new WeakReference<>(null), new OutstandingDeliveries(0, null, 0, 0));
 
     private record CachedSummary(WeakReference<CoordinatorState> state, OutstandingDeliveries outstanding) {}
 
@@ -70,6 +70,9 @@ final class CoordinatorMeters implements AppliedListener {
                 () -> log.applied().table().unfinished().size());
         gauge(CoordinatorMetric.OUTSTANDING, () -> log.applied().countOutstanding());
         gauge(CoordinatorMetric.HAZARDS, () -> outstanding().hazards());
+        gauge(CoordinatorMetric.ACTIVE_SAGAS, () -> log.applied().table().activeSagas());
+        gauge(CoordinatorMetric.COMPENSATING_SAGAS, () -> outstanding().compensating());
+        gauge(CoordinatorMetric.BLOCKED_SAGAS, () -> outstanding().blocked());
         gauge(
                 CoordinatorMetric.OLDEST_DECISION,
                 () -> secondsSince(outstanding().oldestDecision()));

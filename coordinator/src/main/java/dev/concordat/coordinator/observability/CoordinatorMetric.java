@@ -15,7 +15,15 @@ public enum CoordinatorMetric implements MeterDocumentation {
             Meter.Type.COUNTER,
             "Transactions completed since this node started, as applied here"),
     UNFINISHED(
-            "concordat.transactions.unfinished", Meter.Type.GAUGE, "Transactions begun or decided, and not completed"),
+            "concordat.transactions.unfinished",
+            Meter.Type.GAUGE,
+            "Transactions begun or decided, and not completed, except for active sagas"),
+    ACTIVE_SAGAS("concordat.sagas.active", Meter.Type.GAUGE, "Sagas that are begun and not decided"),
+    COMPENSATING_SAGAS("concordat.sagas.compensating", Meter.Type.GAUGE, "Sagas with a step that is not cancelled yet"),
+    BLOCKED_SAGAS(
+            "concordat.sagas.blocked",
+            Meter.Type.GAUGE,
+            "Compensating sagas whose current cancel has failed or waits for an operator"),
     OUTSTANDING("concordat.deliveries.outstanding", Meter.Type.GAUGE, "Branches that have not acknowledged a decision"),
     OLDEST_DECISION(
             "concordat.deliveries.oldest.age",

@@ -49,7 +49,8 @@ final class BranchController {
     @Operation(
             operationId = "enlist",
             summary = "Enlist a branch, or add its vote",
-            description = "If the branch has no vote, the coordinator requests it from the participant at commit.")
+            description = "If the branch has no vote, the coordinator requests it from the participant at commit."
+                    + " A saga's step (kind: step) is enlisted before its work, and is cancelled unless it has a vote.")
     @ApiResponse(responseCode = "201", description = "enlisted")
     @ApiResponse(responseCode = "200", description = "already enlisted; a vote may have been added")
     ResponseEntity<BranchView> enlist(
@@ -63,7 +64,8 @@ final class BranchController {
             throw new IllegalStateException("the branch just enlisted is not there");
         }
         boolean isNew = accepted.changed() && wasJustEnlisted(accepted.transaction());
-        return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK).body(viewMapper.of(branch));
+        return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK)
+                .body(viewMapper.of(accepted.transaction(), branch));
     }
 
     /** The reply holds the transaction's state right after this command, so the last event is the command's own. */

@@ -34,12 +34,18 @@ final class BranchRequestConverter {
                     + " has both a callback and an instance. An instance is called at the URL with which it"
                     + " registered: remove either the callback or the instance.");
         }
+        boolean step = BranchRequest.STEP.equals(branch.kind());
+        if (step && branch.instance() != null) {
+            throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
+                    + " is a step, which commits immediately and cannot be held open: remove its instance.");
+        }
         return new BranchSpec(
                 new BranchId(branch.branch()),
                 new ParticipantName(branch.participant()),
                 callback == null ? null : requireAllowedUrl("The callback of branch " + branch.branch(), callback),
                 branch.vote() == null ? null : Vote.fromWire(branch.vote()),
-                branch.instance());
+                branch.instance(),
+                step);
     }
 
     /** Returns the URL if it is allowed, and otherwise throws a problem. */

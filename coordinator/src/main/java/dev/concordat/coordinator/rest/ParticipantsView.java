@@ -4,13 +4,13 @@ import dev.concordat.coordinator.runtime.CircuitState;
 import dev.concordat.coordinator.runtime.ReservedNames;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.transaction.Aborting;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Outage;
+import dev.concordat.coordinator.transaction.Undelivered;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Instant;
@@ -100,9 +100,12 @@ record ParticipantsView(List<ParticipantView> participants) {
 
     /** Whether the branch may hold resources in its database until it receives an order or an operator checks it. */
     private static boolean isInDoubt(GlobalTransaction transaction, Branch branch) {
+        if (transaction instanceof Undelivered open && open.blockerOf(branch) != null) {
+            return false;
+        }
         return switch (branch.state()) {
             case PREPARED, HAZARD -> true;
-            case ENLISTED -> transaction instanceof Aborting;
+            case ENLISTED -> transaction instanceof Undelivered;
             case READ_ONLY, COMMITTED, ABORTED, RESOLVED -> false;
         };
     }

@@ -82,9 +82,21 @@ final class Rejections {
             case Rejection.BranchConflict conflict ->
                 Problem.BRANCH_CONFLICT
                         .because("Branch " + conflict.branch()
-                                + " is already enlisted with another participant, callback, instance or vote, or is not"
+                                + " is already enlisted with another participant, callback, instance, kind or vote, or is not"
                                 + " part of the decision: read the transaction, and use each branch id once.")
                         .withTransaction(conflict.transaction());
+            case Rejection.NotASaga refusal ->
+                Problem.SAGA_CONFLICT
+                        .because("The transaction was not begun as a saga, so it cannot have steps: begin a saga with a"
+                                + " new id at /v1/sagas.")
+                        .withTransaction(refusal.transaction());
+            case Rejection.OnlySteps refusal ->
+                Problem.SAGA_CONFLICT
+                        .because("Branch " + refusal.branch()
+                                + " is not a step, and the saga's timeout exceeds concordat.max-lifetime, which limits"
+                                + " how long a branch may stay prepared: make the work a step, or shorten the timeout."
+                                + " Nothing was decided.")
+                        .withTransaction(refusal.transaction());
             case Rejection.BranchUnknown unknown ->
                 Problem.BRANCH_UNKNOWN
                         .because("The transaction has no branch " + unknown.branch()

@@ -1,8 +1,10 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.runtime.SagaLimits;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.request.BodyReaders;
+import dev.concordat.coordinator.web.request.Durations;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.coordinator.web.request.JsonFields;
 import dev.concordat.coordinator.web.request.Texts;
@@ -34,21 +36,32 @@ import org.springframework.stereotype.Component;
 final class TransactionBodyReaders implements BodyReaders {
 
     private final Coordinator coordinator;
+    private final SagaLimits sagaLimits;
 
-    TransactionBodyReaders(Coordinator coordinator) {
+    TransactionBodyReaders(Coordinator coordinator, SagaLimits sagaLimits) {
         this.coordinator = coordinator;
+        this.sagaLimits = sagaLimits;
     }
 
     @Override
     public Map<Class<?>, Function<JsonFields, ?>> all() {
         return Map.of(
-                BeginRequest.class, this::begin,
-                BranchRequest.class, this::branch,
-                CommitRequest.class, this::commit,
-                CommitsRequest.class, this::commits,
-                AbortRequest.class, this::abort,
-                OutcomesRequest.class, this::outcomes,
-                ResolveRequest.class, TransactionBodyReaders::resolve);
+                BeginRequest.class,
+                this::begin,
+                SagaRequest.class,
+                this::saga,
+                BranchRequest.class,
+                this::branch,
+                CommitRequest.class,
+                this::commit,
+                CommitsRequest.class,
+                this::commits,
+                AbortRequest.class,
+                this::abort,
+                OutcomesRequest.class,
+                this::outcomes,
+                ResolveRequest.class,
+                TransactionBodyReaders::resolve);
     }
 
     /** Returns the maximum timeout under the cluster's current policy. */
@@ -61,13 +74,32 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalText("name", Texts.MAX_NAME), fields.optionalDuration("timeout", maxLifetime()));
     }
 
+    private SagaRequest saga(JsonFields fields) {
+        return new SagaRequest(
+                fields.optionalText("name", Texts.MAX_NAME),
+                fields.optionalValue(
+                        "timeout",
+                        text -> Durations.parse(text, sagaLimits.maxLifetime(), "concordat.max-saga-lifetime")));
+    }
+
     private BranchRequest branch(JsonFields fields) {
         return new BranchRequest(
                 fields.value("branch", BranchId::new).value(),
                 fields.value("participant", ParticipantName::new).value(),
                 fields.optionalValue("vote", TransactionBodyReaders::vote),
                 fields.optionalRawText("callback"),
-                fields.optionalValue("instance", Identifiers::parseInstance));
+                fields.optionalValue("instance", Identifiers::parseInstance),
+                fields.optionalValue("kind", TransactionBodyReaders::kind));
+    }
+
+    private BranchRequest listedBranch(JsonFields fields) {
+        BranchRequest branch = branch(fields);
+        if (branch.kind() != null) {
+            throw Problem.INVALID_REQUEST.because("Branch " + branch.branch()
+                    + " has a kind, but a list cannot add a step: enlist the step before its work, and list it"
+                    + " without kind.");
+        }
+        return branch;
     }
 
     private CommitRequest commit(JsonFields fields) {
@@ -126,7 +158,7 @@ final class TransactionBodyReaders implements BodyReaders {
 
     /** Reads the branch list and drops duplicates. */
     private @Nullable List<BranchRequest> branches(JsonFields fields) {
-        List<BranchRequest> listed = fields.optionalList("branches", this::branch);
+        List<BranchRequest> listed = fields.optionalList("branches", this::listedBranch);
         if (listed == null) {
             return null;
         }
@@ -136,6 +168,13 @@ final class TransactionBodyReaders implements BodyReaders {
                     + " branches: use several transactions, or let one participant do more.");
         }
         return distinct;
+    }
+
+    private static String kind(String text) {
+        if (!BranchRequest.STEP.equals(Texts.keyword(text))) {
+            throw new IllegalArgumentException("it must be step, or absent");
+        }
+        return BranchRequest.STEP;
     }
 
     private static String vote(String text) {

@@ -12,7 +12,9 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.TransactionEvent;
+import dev.concordat.coordinator.transaction.Undelivered;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.LeaseView;
 import dev.concordat.protocol.TimelineEvent;
@@ -50,10 +52,13 @@ public final class ViewMapper {
                 transaction instanceof Finished finished
                         ? finished.completedAt().instant()
                         : null,
-                transaction.branches().all().stream().map(this::of).toList(),
+                transaction.branches().all().stream()
+                        .map(branch -> of(transaction, branch))
+                        .toList(),
                 transaction.timeline().events().stream().map(ViewMapper::of).toList(),
                 transaction.timeline().isSummary() ? true : null,
-                trace == null ? null : trace.traceId());
+                trace == null ? null : trace.traceId(),
+                transaction.isSaga() ? true : null);
     }
 
     /** Returns the abort reason, or null unless the decision is to abort. */
@@ -67,7 +72,8 @@ public final class ViewMapper {
         };
     }
 
-    BranchView of(Branch branch) {
+    BranchView of(GlobalTransaction transaction, Branch branch) {
+        Branch blocker = transaction instanceof Undelivered open ? open.blockerOf(branch) : null;
         return new BranchView(
                 branch.id().value(),
                 branch.participant().value(),
@@ -77,7 +83,9 @@ public final class ViewMapper {
                 branch.delivery().lastError(),
                 notBeforeNow(branch.delivery().nextAttemptAt()),
                 instant(branch.delivery().acknowledgedAt()),
-                branch.instance());
+                branch.instance(),
+                branch.isStep() ? BranchRequest.STEP : null,
+                blocker == null ? null : blocker.id().value());
     }
 
     /**

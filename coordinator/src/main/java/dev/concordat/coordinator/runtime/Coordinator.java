@@ -78,13 +78,29 @@ public final class Coordinator {
      * @throws RecentlyRestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester requester) {
-        TransactionId id = ids.next();
+        return begin(ids.next(), name, timeout, false, requester);
+    }
+
+    /**
+     * Begins a saga. Idempotent for a given id.
+     *
+     * @param id null for a new id
+     * @throws LevelTooLowException if not every node supports sagas
+     */
+    public Reply beginSaga(@Nullable TransactionId id, @Nullable String name, Duration timeout, Requester requester) {
+        requireSagas();
+        return begin(id == null ? ids.next() : id, name, timeout, true, requester);
+    }
+
+    private Reply begin(TransactionId id, @Nullable String name, Duration timeout, boolean saga, Requester requester) {
         transactionAdmission.admit(id, log.applied());
-        if (log.applied().isLost(id)) {
+        if (log.applied().isLost(id)
+                && (!saga || clock.millis() <= log.applied().table().lostUntil().millis())) {
             throw new RecentlyRestoredException(
                     log.applied().table().lostUntil().instant());
         }
-        return log.apply(new Command.Begin(id, name, timeout, ownerStamping.awaitWritableName(requester.principal())));
+        return log.apply(
+                new Command.Begin(id, name, timeout, ownerStamping.awaitWritableName(requester.principal()), saga));
     }
 
     /**
@@ -93,6 +109,9 @@ public final class Coordinator {
      * @throws LevelTooLowException if the branch is held by an instance, and not every node can read that
      */
     public Reply enlist(TransactionId id, BranchSpec branch, Requester requester) {
+        if (branch.step()) {
+            requireSagas();
+        }
         requireLevelFor(List.of(branch));
         return ownerStamping.execute(requester, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
     }
@@ -270,7 +289,17 @@ public final class Coordinator {
 
     /** Whether every node can read the registration. Waits briefly for the feature level of a cluster that has just started. */
     public boolean isSupported(Command.Register registration) {
-        int requiredLevel = FeatureLevels.neededBy(registration);
+        return isActive(FeatureLevels.neededBy(registration));
+    }
+
+    private void requireSagas() {
+        if (!isActive(FeatureLevels.neededBySagas())) {
+            throw LevelTooLowException.of(
+                    "A saga", FeatureLevels.neededBySagas(), log.applied().nodes());
+        }
+    }
+
+    private boolean isActive(int requiredLevel) {
         // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
         // waits.
         return requiredLevel <= log.applied().nodes().level()

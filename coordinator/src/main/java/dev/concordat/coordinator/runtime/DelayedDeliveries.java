@@ -95,7 +95,8 @@ public final class DelayedDeliveries {
                 finisher.instance(),
                 delivery.decision(),
                 delivery.attempts(),
-                delivery.trace());
+                delivery.trace(),
+                delivery.step());
         held.computeIfAbsent(delivery.transaction(), id -> new ArrayList<>()).add(new Effect.Deliver(addressed));
         advanceDueTime(now + FinishesHeader.MAX_DELAY.toMillis());
         return true;

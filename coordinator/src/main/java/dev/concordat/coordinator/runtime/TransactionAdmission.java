@@ -83,7 +83,7 @@ public final class TransactionAdmission {
         if (lowHeap != null) {
             throw new InsufficientSpaceException(lowHeap.explanation());
         }
-        if (localState.table().unfinished().size() >= maxUnfinished) {
+        if (localState.table().unfinished().size() + localState.table().activeSagas() >= maxUnfinished) {
             throw new OverloadedException(maxUnfinished + " transactions are in flight");
         }
     }

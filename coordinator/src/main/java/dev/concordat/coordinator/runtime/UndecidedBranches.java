@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
@@ -84,12 +86,19 @@ public final class UndecidedBranches {
         for (int i = 0; i < inquiries.size(); i++) {
             BranchInquiry inquiry = inquiries.get(i);
             Key key = new Key(inquiry.transaction(), inquiry.branch(), inquiry.participant());
-            if (outcomes.get(i) != Outcome.PENDING) {
+            if (outcomes.get(i) != Outcome.PENDING || isStep(key)) {
                 lastInquiries.remove(key);
             } else if (lastInquiries.size() < CAPACITY || lastInquiries.containsKey(key)) {
                 lastInquiries.put(key, now);
             }
         }
+    }
+
+    /** A step holds no locks, and is expected to wait for as long as its saga runs. */
+    private boolean isStep(Key key) {
+        GlobalTransaction transaction = state.get().table().find(key.transaction());
+        Branch branch = transaction == null ? null : transaction.branches().find(key.branch());
+        return branch != null && branch.isStep();
     }
 
     /** Lists at most {@code limit} transactions, and counts all. */

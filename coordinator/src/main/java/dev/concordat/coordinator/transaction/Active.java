@@ -35,6 +35,17 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
         return !now.isBefore(deadline());
     }
 
+    /** Returns why this kind of transaction cannot have these branches, or null if it can. */
+    @Nullable
+    Rejection refusalOf(Branches merged) {
+        for (Branch branch : merged.all()) {
+            if (!header.kind().allows(branch)) {
+                return isSaga() ? new Rejection.OnlySteps(id(), branch.id()) : new Rejection.NotASaga(id());
+            }
+        }
+        return null;
+    }
+
     /** Returns a copy with the added branches and votes, each recorded in the timeline. */
     Active with(Branches merged, LogTime now) {
         Timeline newTimeline = timeline;

@@ -63,18 +63,32 @@ public record Branch(
         return spec.vote();
     }
 
-    /** Returns this branch merged with {@code other}, or null if the two contradict each other. */
+    public boolean isStep() {
+        return spec.step();
+    }
+
+    /** Returns the order that this branch gets. A step without a vote belongs to a failed call, and is always cancelled. */
+    public Decision orderAfter(Decision decision) {
+        return isStep() && vote() == null ? Decision.ABORT : decision;
+    }
+
+    /** Whether this is a step that still has to be cancelled after the decision. */
+    public boolean awaitsCancel(Decision decision) {
+        return isStep() && isOpen() && orderAfter(decision) == Decision.ABORT;
+    }
+
+    /** Returns this branch merged with {@code other}, or null if the two contradict each other. A step stays a step. */
     @Nullable
     Branch merge(BranchSpec other) {
         boolean sameEndpoint =
                 Objects.equals(callback(), other.callback()) && Objects.equals(instance(), other.instance());
-        if (!participant().equals(other.participant()) || !sameEndpoint) {
+        if (!participant().equals(other.participant()) || !sameEndpoint || (other.step() && !isStep())) {
             return null;
         }
         if (other.vote() == null || other.vote() == vote()) {
             return this;
         }
-        return vote() == null ? enlisted(other) : null;
+        return vote() == null ? enlisted(spec.withVote(other.vote())) : null;
     }
 
     /**
@@ -97,7 +111,8 @@ public record Branch(
         return awaitsDelivery() || state == BranchState.HAZARD;
     }
 
-    Branch acknowledged(BranchState finalState, LogTime at) {
+    Branch acknowledged(Decision decision, LogTime at) {
+        BranchState finalState = orderAfter(decision) == Decision.COMMIT ? BranchState.COMMITTED : BranchState.ABORTED;
         return new Branch(spec, finalState, delivery.acknowledged(at), null);
     }
 
@@ -115,7 +130,7 @@ public record Branch(
     }
 
     Branch resetForRetry() {
-        return new Branch(spec, BranchState.PREPARED, delivery.dueNow(), null);
+        return new Branch(spec, stateAfter(vote()), delivery.dueNow(), null);
     }
 
     Branch dueNow() {

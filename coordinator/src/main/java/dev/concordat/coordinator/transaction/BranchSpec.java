@@ -14,18 +14,30 @@ import org.jspecify.annotations.Nullable;
  * @param vote null until the branch has voted
  * @param instance the instance that holds the local transaction open and alone can prepare it, or null if any instance
  *     can. A held branch has no callback URL of its own
+ * @param step whether it is a step of a saga
  */
 public record BranchSpec(
         BranchId branch,
         ParticipantName participant,
         @Nullable String callback,
         @Nullable Vote vote,
-        @Nullable String instance) {
+        @Nullable String instance,
+        boolean step) {
 
     public BranchSpec {
         if (callback != null && instance != null) {
             throw new IllegalArgumentException("I16: a branch held by an instance has no callback of its own");
         }
+    }
+
+    /** Creates a branch that is not a step. */
+    public BranchSpec(
+            BranchId branch,
+            ParticipantName participant,
+            @Nullable String callback,
+            @Nullable Vote vote,
+            @Nullable String instance) {
+        this(branch, participant, callback, vote, instance, false);
     }
 
     /** Creates a branch that is not held: any instance of its participant, or its own callback URL, can handle it. */
@@ -34,7 +46,7 @@ public record BranchSpec(
     }
 
     public BranchSpec withVote(Vote newVote) {
-        return new BranchSpec(branch, participant, callback, newVote, instance);
+        return new BranchSpec(branch, participant, callback, newVote, instance, step);
     }
 
     /** Returns the first id that the list uses for two different branches, or null. */

@@ -93,9 +93,9 @@ public record Branches(List<Branch> all) {
         return found;
     }
 
-    /** Returns the branches without a vote. */
+    /** Returns the branches whose vote a commit still needs. It needs none of a step. */
     List<Branch> unvoted() {
-        return filter(branch -> branch.vote() == null);
+        return filter(branch -> branch.vote() == null && !branch.isStep());
     }
 
     /** Whether any branch has refused, and so can never commit. */
@@ -103,7 +103,7 @@ public record Branches(List<Branch> all) {
         return anyMatch(branch -> branch.vote() == Vote.REFUSED);
     }
 
-    /** Whether all branches have voted and none has refused. */
+    /** Whether no vote is missing and no branch has refused. */
     boolean allVotedToCommit() {
         return unvoted().isEmpty() && !anyRefused();
     }

@@ -27,12 +27,19 @@ public sealed interface Command {
      *
      * @param owner the calling principal, which then owns the transaction. Here and in the commands below, null means
      *     the coordinator itself and {@link Header#ANONYMOUS} an anonymous caller
+     * @param saga whether to begin a saga. The proposer limits its timeout, which may exceed {@code max-lifetime}
      */
     record Begin(
             TransactionId id,
             @Nullable String name,
             Duration timeout,
-            @Nullable String owner) implements OfTransaction {
+            @Nullable String owner,
+            boolean saga) implements OfTransaction {
+
+        public Begin(TransactionId id, @Nullable String name, Duration timeout, @Nullable String owner) {
+            this(id, name, timeout, owner, false);
+        }
+
         public Begin(TransactionId id, @Nullable String name, Duration timeout) {
             this(id, name, timeout, null);
         }
@@ -124,7 +131,7 @@ public sealed interface Command {
     /** Records that a branch has executed the decision. */
     record Acknowledge(TransactionId id, BranchId branch) implements OfTransaction {}
 
-    /** Records a hazard (heuristic outcome): a branch cannot prove that it was prepared. */
+    /** Records a hazard (heuristic outcome): a branch cannot prove that it was prepared, or a step cannot be cancelled. */
     record ReportHazard(
             TransactionId id, BranchId branch, @Nullable String detail) implements OfTransaction {}
 

@@ -39,7 +39,7 @@ public record Committing(Header header, LogTime decidedAt, Branches branches, Ti
     /** Returns the transaction as it will be once every branch's acknowledgement is in the log. */
     public Decided withAllAcknowledged(LogTime now) {
         return with(
-                branches.map(branch -> branch.isOpen() ? branch.acknowledged(BranchState.COMMITTED, now) : branch),
+                branches.map(branch -> branch.isOpen() ? branch.acknowledged(Decision.COMMIT, now) : branch),
                 timeline,
                 now);
     }

@@ -48,10 +48,7 @@ final class DecisionRules {
     private static Active withOwnerIfAbsent(CoordinatorState state, Active active, @Nullable String decider) {
         Header header = active.header();
         return header.owner() == null && state.nodes().hasRevisedLocks()
-                ? new Active(
-                        new Header(header.id(), header.name(), header.deadline(), decider),
-                        active.branches(),
-                        active.timeline())
+                ? new Active(header.withOwner(decider), active.branches(), active.timeline())
                 : active;
     }
 
@@ -77,6 +74,10 @@ final class DecisionRules {
             return expire(state, active, branchesToAbort(active, specs));
         }
         return withMergedBranches(state, active.id(), active.branches(), specs, merged -> {
+            Rejection refusal = active.refusalOf(merged);
+            if (refusal != null) {
+                return state.rejected(refusal);
+            }
             if (merged.anyRefused()) {
                 return storeDecision(state, active.abort(AbortReason.VOTE_REFUSED, null, merged, state.now()));
             }
@@ -104,12 +105,13 @@ final class DecisionRules {
             case Branches.Merge.Conflict conflict ->
                 state.rejected(new Rejection.BranchConflict(decided.id(), conflict.branch()));
             case Branches.Merge.Merged merged -> {
-                int decidedCount = decided.branches().all().size();
-                yield merged.branches().all().size() == decidedCount
+                // The decision has neither a new branch nor a step whose vote comes only now.
+                List<Branch> outside = merged.branches()
+                        .filter(branch -> !branch.equals(decided.branches().find(branch.id())));
+                yield outside.isEmpty()
                         ? state.unchanged(decided)
                         : state.rejected(new Rejection.BranchConflict(
-                                decided.id(),
-                                merged.branches().all().get(decidedCount).id()));
+                                decided.id(), outside.getFirst().id()));
             }
         };
     }

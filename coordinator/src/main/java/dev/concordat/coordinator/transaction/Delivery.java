@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     instance
  * @param attempts the number of earlier attempts that have ended
  * @param trace the trace that the decision belongs to, or null
+ * @param step whether the branch is a step of a saga
  */
 public record Delivery(
         TransactionId transaction,
@@ -24,9 +25,10 @@ public record Delivery(
         @Nullable String holder,
         Decision decision,
         int attempts,
-        @Nullable TraceParent trace) {
+        @Nullable TraceParent trace,
+        boolean step) {
 
-    /** Creates a delivery without a trace. */
+    /** Creates a delivery without a trace, to a branch that is not a step. */
     public Delivery(
             TransactionId transaction,
             BranchId branch,
@@ -35,6 +37,6 @@ public record Delivery(
             @Nullable String holder,
             Decision decision,
             int attempts) {
-        this(transaction, branch, participant, callback, holder, decision, attempts, null);
+        this(transaction, branch, participant, callback, holder, decision, attempts, null, false);
     }
 }

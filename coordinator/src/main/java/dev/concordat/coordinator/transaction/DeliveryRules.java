@@ -12,12 +12,10 @@ final class DeliveryRules {
 
     static Transition acknowledge(CoordinatorState state, Command.Acknowledge command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
-            BranchState finalState =
-                    undelivered.decision() == Decision.COMMIT ? BranchState.COMMITTED : BranchState.ABORTED;
             return updateBranch(
                     state,
                     undelivered,
-                    branch.acknowledged(finalState, state.now()),
+                    branch.acknowledged(undelivered.decision(), state.now()),
                     undelivered
                             .timeline()
                             .plus(
@@ -27,10 +25,11 @@ final class DeliveryRules {
         });
     }
 
-    /** Only a commit can have a hazard. A participant can always enforce an abort by recording it. */
+    /** Only a commit or a step can have a hazard. A participant can enforce any other abort by recording it. */
     static Transition recordHazard(CoordinatorState state, Command.ReportHazard command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
-            if (undelivered.decision() == Decision.ABORT || branch.state() == BranchState.HAZARD) {
+            if ((undelivered.decision() == Decision.ABORT && !branch.isStep())
+                    || branch.state() == BranchState.HAZARD) {
                 return state.unchanged(undelivered);
             }
             return updateBranch(
@@ -56,12 +55,12 @@ final class DeliveryRules {
         });
     }
 
-    /** Runs the step unless the report is late, that is, the branch or the transaction has already ended. */
+    /** Runs the update unless the branch or the transaction has already ended, or it is not the branch's turn. */
     private static Transition onOpenBranch(
             CoordinatorState state,
             Command.OfTransaction command,
             BranchId id,
-            BiFunction<Undelivered, Branch, Transition> step) {
+            BiFunction<Undelivered, Branch, Transition> update) {
         return switch (state.find(command.id())) {
             case null -> state.rejectedAsUnknown(command.id());
             case Active active -> state.rejected(new Rejection.BranchUnknown(active.id(), id));
@@ -71,14 +70,30 @@ final class DeliveryRules {
                 if (branch == null) {
                     yield state.rejected(new Rejection.BranchUnknown(undelivered.id(), id));
                 }
-                yield branch.isOpen() ? step.apply(undelivered, branch) : state.unchanged(undelivered);
+                yield branch.isOpen() && undelivered.blockerOf(branch) == null
+                        ? update.apply(undelivered, branch)
+                        : state.unchanged(undelivered);
             }
         };
     }
 
     static Transition updateBranch(CoordinatorState state, Undelivered before, Branch changed, Timeline timeline) {
         Decided after = before.with(before.branches().replace(changed), timeline, state.now());
-        List<Effect> effects = after instanceof Finished finished ? List.of(new Effect.Completed(finished)) : List.of();
+        List<Effect> effects =
+                switch (after) {
+                    case Finished finished -> List.of(new Effect.Completed(finished));
+                    case Undelivered open -> open.isSaga() ? unblocked(before, open) : List.of();
+                };
         return state.stored(after, effects);
+    }
+
+    /** Returns the delivery to the step whose turn has come, if there is one. */
+    private static List<Effect> unblocked(Undelivered before, Undelivered after) {
+        List<BranchId> dueBefore =
+                before.deliveries().stream().map(Delivery::branch).toList();
+        return after.deliveries().stream()
+                .filter(delivery -> !dueBefore.contains(delivery.branch()))
+                .<Effect>map(Effect.Deliver::new)
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Limits;
 import java.util.List;
 
@@ -17,15 +18,20 @@ final class EnlistmentRules {
             return state.rejected(new Rejection.AlreadyDecided(decided));
         }
         if (existing != null) {
-            return state.unchanged(existing);
+            return command.saga() && !existing.isSaga()
+                    ? state.rejected(new Rejection.NotASaga(command.id()))
+                    : state.unchanged(existing);
         }
         Rejection refusal = state.refusalOfUnknown(command.id());
         if (refusal != null) {
             return state.rejected(refusal);
         }
         LogTime latest = state.now().plus(state.policy().maxLifetime());
-        LogTime deadline = LogTime.min(latest, state.now().plus(command.timeout()));
-        Header header = new Header(command.id(), command.name(), deadline, command.owner());
+        LogTime requested = state.now().plus(command.timeout());
+        TransactionKind sagaKind = latest.isBefore(requested) ? TransactionKind.LONG_SAGA : TransactionKind.SAGA;
+        Header header = command.saga()
+                ? new Header(command.id(), command.name(), requested, command.owner(), null, sagaKind)
+                : new Header(command.id(), command.name(), LogTime.min(latest, requested), command.owner());
         return state.stored(Active.begin(header, state.now()), List.of());
     }
 
@@ -37,8 +43,19 @@ final class EnlistmentRules {
         return switch (existing) {
             case null -> state.rejectedAsUnknown(command.id());
             case Decided decided -> state.rejected(new Rejection.AlreadyDecided(decided));
-            case Active active -> enlist(state, active, command.branch());
+            case Active active ->
+                active.isSaga() && active.isExpired(state.now())
+                        ? abortOverdue(state, active)
+                        : enlist(state, active, command.branch());
         };
+    }
+
+    /** Aborts the saga and rejects the enlistment, so that no step starts only to be cancelled. */
+    private static Transition abortOverdue(CoordinatorState state, Active saga) {
+        Decided aborted = saga.abort(AbortReason.DEADLINE_PASSED, null, saga.branches(), state.now());
+        Transition stored = DecisionRules.storeDecision(state, aborted);
+        return new Transition(
+                stored.state(), new Reply.Rejected(new Rejection.AlreadyDecided(aborted)), stored.effects());
     }
 
     private static Transition enlist(CoordinatorState state, Active active, BranchSpec branch) {
@@ -52,7 +69,10 @@ final class EnlistmentRules {
                 if (merged.branches().all().size() > Limits.MAX_BRANCHES) {
                     yield state.rejected(new Rejection.TooManyBranches(active.id()));
                 }
-                yield state.stored(active.with(merged.branches(), state.now()), List.of());
+                Rejection refusal = active.refusalOf(merged.branches());
+                yield refusal != null
+                        ? state.rejected(refusal)
+                        : state.stored(active.with(merged.branches(), state.now()), List.of());
             }
         };
     }

@@ -25,6 +25,10 @@ public sealed interface GlobalTransaction permits Active, Decided {
         return header().id();
     }
 
+    default boolean isSaga() {
+        return header().kind().isSaga();
+    }
+
     /** Whether the transaction is known and belongs to a principal other than {@code principal}. */
     static boolean isOwnedByOther(@Nullable GlobalTransaction transaction, @Nullable String principal) {
         return transaction != null && !transaction.header().isModifiableBy(principal);

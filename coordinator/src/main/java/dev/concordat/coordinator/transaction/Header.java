@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *     (R5)
  * @param owner the principal that may decide the transaction, or null if any caller that knows its id may
  * @param trace the trace that the decision belongs to; null before the decision, or if there was no trace
+ * @param kind whether it is a saga
  */
 public record Header(
         TransactionId id,
         @Nullable String name,
         @Nullable LogTime deadline,
         @Nullable String owner,
-        @Nullable TraceParent trace) {
+        @Nullable TraceParent trace,
+        TransactionKind kind) {
 
     /**
      * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
@@ -29,9 +31,9 @@ public record Header(
         owner = ANONYMOUS.equals(owner) ? null : owner;
     }
 
-    /** Creates the header of an undecided transaction. */
+    /** Creates the header of an ordinary, undecided transaction. */
     public Header(TransactionId id, @Nullable String name, @Nullable LogTime deadline, @Nullable String owner) {
-        this(id, name, deadline, owner, null);
+        this(id, name, deadline, owner, null, TransactionKind.ORDINARY);
     }
 
     static Header withoutBegin(TransactionId id, @Nullable String owner) {
@@ -39,7 +41,11 @@ public record Header(
     }
 
     Header withTrace(@Nullable TraceParent newTrace) {
-        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace);
+        return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind);
+    }
+
+    Header withOwner(@Nullable String newOwner) {
+        return new Header(id, name, deadline, newOwner, trace, kind);
     }
 
     /** Whether this principal may change the transaction. Null means the coordinator or an operator. */

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ParticipantName;
 import java.util.List;
@@ -40,21 +41,22 @@ final class InquiryRules {
     }
 
     static Outcome outcomeOf(GlobalTransaction transaction, BranchId branch, @Nullable ParticipantName participant) {
-        return switch (transaction) {
-            case Active active -> Outcome.PENDING;
-            case Decided decided ->
-                switch (decided.decision()) {
-                    // A branch outside the commit decision can no longer join it. The same holds for another
-                    // participant's branch that has the same id as a committed one.
-                    case COMMIT ->
-                        belongsTo(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
-                    case ABORT -> Outcome.ABORT;
-                };
-        };
+        Branch listed = transaction.branches().find(branch);
+        if (listed == null || (participant != null && !listed.participant().equals(participant))) {
+            // No branch can join a decision. A long saga commits only steps, which are enlisted before their work.
+            boolean mayJoin =
+                    transaction instanceof Active && transaction.header().kind() != TransactionKind.LONG_SAGA;
+            return mayJoin ? Outcome.PENDING : Outcome.ABORT;
+        }
+        if (!(transaction instanceof Decided decided) || mustWait(decided, listed)) {
+            return Outcome.PENDING;
+        }
+        return listed.orderAfter(decided.decision()) == Decision.COMMIT ? Outcome.COMMIT : Outcome.ABORT;
     }
 
-    private static boolean belongsTo(@Nullable Branch branch, @Nullable ParticipantName participant) {
-        return branch != null && (participant == null || branch.participant().equals(participant));
+    /** Whether the branch is a step that waits for its turn or for an operator, which no inquiry may bypass (R15). */
+    private static boolean mustWait(Decided decided, Branch branch) {
+        return decided instanceof Undelivered open && branch.awaitsCancel(open.decision()) && !open.isDue(branch);
     }
 
     private static Transition withOutcome(CoordinatorState state, Outcome outcome) {

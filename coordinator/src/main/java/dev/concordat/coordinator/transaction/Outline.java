@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param owner the owning principal, if any (S25)
  * @param reason why the transactions were aborted, or null if they were committed
  * @param branches the branches with their votes and final states, without timestamps
+ * @param kind whether they were sagas
  */
 public record Outline(
         @Nullable String name,
         @Nullable String owner,
         @Nullable AbortReason reason,
-        Branches branches) {
+        Branches branches,
+        TransactionKind kind) {
 
     public Outline {
         if (branches.anyOpen() || branches.anyResolved()) {
@@ -34,7 +36,8 @@ public record Outline(
                 finished.header().name(),
                 finished.header().owner(),
                 reason,
-                finished.branches().map(Branch::withoutTimes));
+                finished.branches().map(Branch::withoutTimes),
+                finished.header().kind());
     }
 
     public Status status() {

@@ -36,6 +36,12 @@ public sealed interface Rejection {
     /** One id refers to two different branches, or to a branch that is not part of the decision. */
     record BranchConflict(TransactionId transaction, BranchId branch) implements Rejection {}
 
+    /** The command needs a saga, and the transaction is an ordinary one. */
+    record NotASaga(TransactionId transaction) implements Rejection {}
+
+    /** The branch is not a step, and the saga's timeout exceeds {@code max-lifetime}. */
+    record OnlySteps(TransactionId transaction, BranchId branch) implements Rejection {}
+
     /** The transaction has no such branch. */
     record BranchUnknown(TransactionId transaction, BranchId branch) implements Rejection {}
 

@@ -19,10 +19,13 @@ import org.pcollections.TreePSet;
  * a reader keeps its version while later entries are applied.
  *
  * @param byId the transactions kept in full, oldest id first
- * @param unfinished the active, committing and aborting transactions
+ * @param unfinished the active, committing and aborting transactions, except for active sagas: there may be very
+ *     many of those for weeks, and scans of this index need none of them
+ * @param activeSagas the number of active sagas
  * @param deadlines the active transactions, by deadline
  * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
- * @param presumedAborts the unacknowledged aborts that may be forgotten, by the start of their retention
+ * @param presumedAborts the transactions that may be forgotten but not summarized, by the start of their retention:
+ *     unacknowledged aborts, and sagas that finished long after they began
  * @param summaries all other finished transactions
  * @param lostUntil a restore has lost the decisions of ids created up to this time; {@link LogTime#ZERO} if there was
  *     no restore
@@ -30,6 +33,7 @@ import org.pcollections.TreePSet;
 public record TransactionTable(
         TreePMap<TransactionId, GlobalTransaction> byId,
         TreePSet<TransactionId> unfinished,
+        int activeSagas,
         TreePSet<DueEntry> deadlines,
         TreePSet<DueEntry> retained,
         TreePSet<DueEntry> presumedAborts,
@@ -44,6 +48,9 @@ public record TransactionTable(
 
     private static final Comparator<DueEntry> BY_TIME = DueEntry::compareTo;
 
+    /** Changing this needs a new feature level, because replicas must agree. */
+    private static final long OLD_SAGA_MILLIS = 3_600_000;
+
     static final TransactionTable EMPTY = of(Summaries.NONE, LogTime.ZERO);
 
     /** Creates a table that contains only summaries and the period lost by a restore. */
@@ -51,6 +58,7 @@ public record TransactionTable(
         return new TransactionTable(
                 TreePMap.empty(BY_AGE),
                 TreePSet.empty(BY_AGE),
+                0,
                 TreePSet.empty(BY_TIME),
                 TreePSet.empty(BY_TIME),
                 TreePSet.empty(BY_TIME),
@@ -70,6 +78,7 @@ public record TransactionTable(
         TreeSet<DueEntry> active = new TreeSet<>(BY_TIME);
         TreeSet<DueEntry> finished = new TreeSet<>(BY_TIME);
         TreeSet<DueEntry> aborting = new TreeSet<>(BY_TIME);
+        int sagas = 0;
         for (GlobalTransaction transaction : transactions) {
             TransactionId id = transaction.id();
             if (all.put(id, transaction) != null || summaries.find(id) != null) {
@@ -77,6 +86,7 @@ public record TransactionTable(
             }
             IndexKeys keys = indexKeysOf(transaction);
             addIfPresent(open, keys.unfinished());
+            sagas += keys.activeSagas();
             addIfPresent(active, keys.deadline());
             addIfPresent(finished, keys.retained());
             addIfPresent(aborting, keys.presumedAborts());
@@ -84,6 +94,7 @@ public record TransactionTable(
         return new TransactionTable(
                 TreePMap.fromSortedMap(all),
                 TreePSet.fromSortedSet(open),
+                sagas,
                 TreePSet.fromSortedSet(active),
                 TreePSet.fromSortedSet(finished),
                 TreePSet.fromSortedSet(aborting),
@@ -168,6 +179,7 @@ public record TransactionTable(
         return new TransactionTable(
                 changed,
                 reindexed(unfinished, from.unfinished(), to.unfinished()),
+                activeSagas - from.activeSagas() + to.activeSagas(),
                 reindexed(deadlines, from.deadline(), to.deadline()),
                 reindexed(retained, from.retained(), to.retained()),
                 reindexed(presumedAborts, from.presumedAborts(), to.presumedAborts()),
@@ -191,7 +203,8 @@ public record TransactionTable(
     }
 
     private TransactionTable withSummaries(Summaries changed) {
-        return new TransactionTable(byId, unfinished, deadlines, retained, presumedAborts, changed, lostUntil);
+        return new TransactionTable(
+                byId, unfinished, activeSagas, deadlines, retained, presumedAborts, changed, lostUntil);
     }
 
     /** Replaces these finished transactions with their summaries. */
@@ -243,6 +256,11 @@ public record TransactionTable(
             @Nullable DueEntry retained,
             @Nullable DueEntry presumedAborts) {
         static final IndexKeys NONE = new IndexKeys(null, null, null, null);
+
+        /** Returns 1 for an active saga, and otherwise 0. */
+        int activeSagas() {
+            return unfinished == null && deadline != null ? 1 : 0;
+        }
     }
 
     private IndexKeys indexKeysOf(@Nullable GlobalTransaction transaction) {
@@ -250,13 +268,22 @@ public record TransactionTable(
             return IndexKeys.NONE;
         }
         DueEntry retention = retentionStart(transaction);
-        return transaction instanceof Finished
-                ? new IndexKeys(null, null, retention, null)
-                : new IndexKeys(transaction.id(), deadlineOf(transaction), null, retention);
+        TransactionId id = transaction.id();
+        return switch (transaction) {
+            case Active active ->
+                new IndexKeys(active.isSaga() ? null : id, new DueEntry(active.deadline(), id), null, null);
+            case Undelivered undelivered -> new IndexKeys(id, null, null, retention);
+            case Finished finished ->
+                isOldSaga(finished)
+                        ? new IndexKeys(null, null, null, retention)
+                        : new IndexKeys(null, null, retention, null);
+        };
     }
 
-    private static @Nullable DueEntry deadlineOf(GlobalTransaction transaction) {
-        return transaction instanceof Active active ? new DueEntry(active.deadline(), active.id()) : null;
+    /** Summaries are forgotten in blocks of adjacent ids, so a steady supply of old ids would keep old blocks for weeks. */
+    private static boolean isOldSaga(Finished finished) {
+        return finished.isSaga()
+                && finished.completedAt().millis() - finished.id().createdAtMillis() > OLD_SAGA_MILLIS;
     }
 
     /**
@@ -285,7 +312,11 @@ public record TransactionTable(
                 switch (transaction) {
                     case Active active -> null;
                     case Committing committing -> null;
-                    case Aborting aborting -> aborting.decidedAt();
+                    // A presumed abort would cancel the open steps in any order (R16).
+                    case Aborting aborting ->
+                        aborting.branches().anyMatch(branch -> branch.isStep() && branch.isOpen())
+                                ? null
+                                : aborting.decidedAt();
                     case Finished finished -> finished.completedAt();
                 };
         if (endedAt == null || transaction.branches().anyResolved()) {

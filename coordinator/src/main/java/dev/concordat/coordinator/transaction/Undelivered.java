@@ -2,6 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A decided transaction with a branch that has not acknowledged. */
 public sealed interface Undelivered extends Decided permits Committing, Aborting {
@@ -13,20 +14,44 @@ public sealed interface Undelivered extends Decided permits Committing, Aborting
      */
     Decided with(Branches changed, Timeline newTimeline, LogTime now);
 
-    /** Returns the outstanding deliveries, in branch order. */
+    /**
+     * Returns the branch that must end before this one is cancelled, or null if it need not wait. Steps are cancelled last
+     * first, and after all branches that are not steps, whose locks a cancel may need (R15).
+     */
+    default @Nullable Branch blockerOf(Branch branch) {
+        if (!branch.awaitsCancel(decision())) {
+            return null;
+        }
+        Branch last = branch;
+        for (Branch other : branches().all()) {
+            if (other.isOpen() && !other.isStep()) {
+                return other;
+            }
+            last = other.awaitsCancel(decision()) ? other : last;
+        }
+        return last.id().equals(branch.id()) ? null : last;
+    }
+
+    /** Whether the branch's order may be sent now. */
+    default boolean isDue(Branch branch) {
+        return branch.awaitsDelivery() && blockerOf(branch) == null;
+    }
+
+    /** Returns the deliveries that are due, in branch order. */
     default List<Delivery> deliveries() {
         List<Delivery> outstanding = new ArrayList<>();
         for (Branch branch : branches().all()) {
-            if (branch.awaitsDelivery()) {
+            if (isDue(branch)) {
                 outstanding.add(new Delivery(
                         id(),
                         branch.id(),
                         branch.participant(),
                         branch.callback(),
                         branch.holder(decision()),
-                        decision(),
+                        branch.orderAfter(decision()),
                         branch.delivery().attempts(),
-                        header().trace()));
+                        header().trace(),
+                        branch.isStep()));
             }
         }
         return outstanding;

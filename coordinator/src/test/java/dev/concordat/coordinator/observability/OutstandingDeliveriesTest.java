@@ -41,7 +41,7 @@ class OutstandingDeliveriesTest {
         apply(commit(1, "1"), 1);
         apply(new Command.Acknowledge(Samples.id(1), new BranchId("1")), 2);
 
-        assertThat(OutstandingDeliveries.of(state)).isEqualTo(new OutstandingDeliveries(0, null));
+        assertThat(OutstandingDeliveries.of(state)).isEqualTo(new OutstandingDeliveries(0, null, 0, 0));
     }
 
     @Test
@@ -51,7 +51,7 @@ class OutstandingDeliveriesTest {
         apply(new Command.ReportHazard(Samples.id(2), new BranchId("2"), null), 6);
 
         assertThat(OutstandingDeliveries.of(state))
-                .isEqualTo(new OutstandingDeliveries(1, new LogTime(NOW.millis() + 1000)));
+                .isEqualTo(new OutstandingDeliveries(1, new LogTime(NOW.millis() + 1000), 0, 0));
     }
 
     @Test

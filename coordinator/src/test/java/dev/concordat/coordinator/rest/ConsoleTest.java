@@ -178,6 +178,36 @@ class ConsoleTest {
     }
 
     @Test
+    void sagaShowsItsStepsAndTheirProgress() throws IOException {
+        String id = call("POST", "/v1/sagas", "{\"timeout\":\"1h\"}").text("transaction");
+        String path = "/v1/transactions/" + id;
+        for (String step : List.of("1", "2")) {
+            call(
+                    "POST",
+                    path + "/branches",
+                    "{\"branch\":\"" + step + "\",\"participant\":\"ledger\",\"kind\":\"step\"}");
+        }
+        call("POST", path + "/abort", "{}");
+        try (View view = browser.open(OPERATOR, device("phone"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console/transactions/" + id);
+            page.evaluate(axe());
+
+            assertThat(page.getByText("ledger cannot cancel its step")).isAttached(LONG_WAIT);
+            assertThat(page.locator("main")).containsText("waits for branch 2");
+            assertThat(page.locator("main")).containsText("cancel failed");
+            assertThat((List<?>) page.evaluate(FINDINGS)).isEmpty();
+        } finally {
+            for (String step : List.of("1", "2")) {
+                call(
+                        "POST",
+                        path + "/branches/" + step + "/resolve",
+                        "{\"outcome\":\"aborted\",\"reason\":\"undone\"}");
+            }
+        }
+    }
+
+    @Test
     void locksPageShowsHoldersWaitersAndDeadlocks() {
         TransactionId victim = node.newId();
         node.lockInOppositeOrder(node.idAt(System.currentTimeMillis() - 1_000), victim);

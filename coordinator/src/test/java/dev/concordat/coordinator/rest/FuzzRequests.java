@@ -35,6 +35,8 @@ final class FuzzRequests {
     /** Membership and leadership requests are built to fail, because the test must not dismantle its node. */
     static final List<Operation> OPERATIONS = List.of(
             new Operation("POST", "/v1/transactions", "{\"name\":\"n\",\"timeout\":\"PT30S\"}"),
+            new Operation("POST", "/v1/sagas", "{\"name\":\"n\",\"timeout\":\"P2D\"}"),
+            new Operation("PUT", "/v1/sagas/{id}", "{\"name\":\"n\",\"timeout\":\"PT30S\"}"),
             new Operation("GET", "/v1/transactions", null),
             new Operation("GET", "/v1/transactions/{id}", null),
             new Operation("POST", "/v1/transactions/{id}/branches", BRANCH),

@@ -27,6 +27,8 @@ class SecurityMatrixTest {
     /** The roles allowed for each OpenAPI operation: client, participant or viewer. An operator is always allowed. */
     private static final Map<String, String> ALLOWED = Map.ofEntries(
             Map.entry("begin", "c--"),
+            Map.entry("beginSaga", "c--"),
+            Map.entry("beginSagaWithId", "c--"),
             Map.entry("get", "c-v"),
             Map.entry("list", "--v"),
             Map.entry("enlist", "cp-"),

@@ -148,7 +148,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                 this::deliver,
                 incarnationSchedule(),
                 this::losesTrack,
-                new DispatchMutations(context));
+                new DispatchMutations(context::is));
         feed.subscribe(dispatcher);
         return new Incarnation(log, coordinator, deadlines, dispatcher, feed, circuits);
     }

@@ -201,8 +201,7 @@ public enum Mutant implements StateMachineVariant {
                     && accepted.changed()
                     && accepted.transaction() instanceof Aborting aborting
                     && step.state().find(aborting.id()) != null) {
-                Branches reported =
-                        aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
+                Branches reported = aborting.branches().map(b -> b.acknowledged(Decision.ABORT, aborting.decidedAt()));
                 return new Transition(
                         with(step.state(), aborting.with(reported, aborting.timeline(), aborting.decidedAt())),
                         step.reply(),
@@ -220,6 +219,7 @@ public enum Mutant implements StateMachineVariant {
             TransactionTable without = new TransactionTable(
                     table.byId(),
                     table.unfinished(),
+                    table.activeSagas(),
                     TreePSet.empty(),
                     table.retained(),
                     table.presumedAborts(),
@@ -244,7 +244,8 @@ public enum Mutant implements StateMachineVariant {
             return summarizing(
                     state,
                     super.apply(state, command, timestamp),
-                    outline -> new Outline(outline.name(), outline.owner(), outline.reason(), Branches.NONE));
+                    outline -> new Outline(
+                            outline.name(), outline.owner(), outline.reason(), Branches.NONE, outline.kind()));
         }
     },
     SUMMARIZES_ONE_REASON_AS_ANOTHER {
@@ -256,7 +257,11 @@ public enum Mutant implements StateMachineVariant {
                     outline -> outline.reason() == null
                             ? outline
                             : new Outline(
-                                    outline.name(), outline.owner(), AbortReason.PREPARE_TIMEOUT, outline.branches()));
+                                    outline.name(),
+                                    outline.owner(),
+                                    AbortReason.PREPARE_TIMEOUT,
+                                    outline.branches(),
+                                    outline.kind()));
         }
     },
     SUMMARIZES_WITHOUT_THE_OWNER {
@@ -265,7 +270,7 @@ public enum Mutant implements StateMachineVariant {
             return summarizing(
                     state,
                     super.apply(state, command, timestamp),
-                    outline -> new Outline(outline.name(), null, outline.reason(), outline.branches()));
+                    outline -> new Outline(outline.name(), null, outline.reason(), outline.branches(), outline.kind()));
         }
     },
     FORGETS_SUMMARIES_EARLY {
@@ -370,6 +375,7 @@ public enum Mutant implements StateMachineVariant {
         TransactionTable broken = new TransactionTable(
                 table.byId(),
                 table.unfinished(),
+                table.activeSagas(),
                 table.deadlines(),
                 table.retained(),
                 table.presumedAborts(),

@@ -160,6 +160,8 @@ public final class Oracle {
                     case Rejection.NotOwner ignored -> {}
                     case Rejection.BranchConflict ignored -> {}
                     case Rejection.BranchUnknown ignored -> {}
+                    case Rejection.NotASaga refusal -> throw new AssertionError("no client uses sagas: " + refusal);
+                    case Rejection.OnlySteps refusal -> throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.TooManyBranches ignored -> {}
                     case Rejection.DirectoryFull ignored -> {}
                     case Rejection.DatabaseConflict ignored -> {}

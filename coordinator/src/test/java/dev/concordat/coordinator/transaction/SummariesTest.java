@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Decision;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -128,9 +129,13 @@ class SummariesTest {
         BranchSpec branch =
                 new BranchSpec(new BranchId("b" + random.nextInt(200)), new ParticipantName("bank"), null, null);
         Branches branches = new Branches(List.of(Branch.enlisted(branch)
-                .acknowledged(BranchState.ABORTED, LogTime.ZERO)
+                .acknowledged(Decision.ABORT, LogTime.ZERO)
                 .withoutTimes()));
-        return new Summary(PackedId.of(id), 1, 2, new Outline(null, null, AbortReason.REQUESTED, branches));
+        return new Summary(
+                PackedId.of(id),
+                1,
+                2,
+                new Outline(null, null, AbortReason.REQUESTED, branches, TransactionKind.ORDINARY));
     }
 
     @Test

@@ -24,6 +24,7 @@ final class AdmissionFilter extends OncePerRequestFilter {
 
     private static final String TRANSACTIONS = "/v1/transactions";
     private static final String COMMITS = "/v1/commits";
+    private static final String SAGAS = "/v1/sagas";
 
     /**
      * The body size that counts as one call. It holds three or four batched commits, which share the request overhead
@@ -42,6 +43,9 @@ final class AdmissionFilter extends OncePerRequestFilter {
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
         String path = request.getServletPath();
+        if (path.startsWith(SAGAS)) {
+            return false;
+        }
         boolean startsWork = path.equals(TRANSACTIONS)
                 || path.equals(COMMITS)
                 || (path.startsWith(TRANSACTIONS) && (path.endsWith("/commit") || path.endsWith("/branches")));

@@ -32,6 +32,10 @@ final class DeliveryText {
 
     /** Adds the next step to the text. */
     static Description describe(String text, TransactionView view, BranchView branch) {
+        if (branch.waitsFor() != null) {
+            return new Description(text, "This step is cancelled after branch " + branch.waitsFor() + " has ended:")
+                    .withCommand("show", view.transaction());
+        }
         if (branch.state().equals("hazard")) {
             return new Description(text, "See the participant's error and the next steps:")
                     .withCommand("show", view.transaction())

@@ -165,12 +165,37 @@ final class TransactionRules {
                     new Description(
                             "The branch is prepared, and its fence row says that it has ended.", INVESTIGATE_ADVICE)));
         } else {
-            findings.add(InDoubtClassifier.classify(branch, facts.status()));
+            Finding finding = InDoubtClassifier.classify(branch, facts.status());
+            findings.add(
+                    isStepOfRunningSaga(branch)
+                            ? new Finding(Severity.IN_DOUBT, finding.subject(), finding.age(), finding.description())
+                            : finding);
         }
+    }
+
+    /** Such a step is expected to stay open until the saga's deadline, so its age is no cause for a warning. */
+    private boolean isStepOfRunningSaga(PreparedBranch branch) {
+        return facts.status() instanceof ReportedStatus.Known known
+                && known.view().decision() == null
+                && known.view().deadline() != null
+                && evidence.at().isBefore(known.view().deadline())
+                && branch.name().findIn(known.view()).filter(Steps::isStep).isPresent();
     }
 
     private void checkBranch(TransactionView view, BranchView branch) {
         BranchName name = BranchName.of(view.transaction(), branch.branch(), branch.participant());
+        if (branch.state().equals("hazard") && Steps.isToBeCancelled(view, branch)) {
+            findings.add(Finding.of(
+                    Severity.WARNING,
+                    Rule.HAZARD,
+                    name,
+                    null,
+                    DeliveryText.describe(
+                            "The step cannot be cancelled" + DeliveryText.progress(branch) + ", so earlier steps wait.",
+                            view,
+                            branch)));
+            return;
+        }
         switch (branch.state()) {
             case "hazard" ->
                 findings.add(Finding.of(

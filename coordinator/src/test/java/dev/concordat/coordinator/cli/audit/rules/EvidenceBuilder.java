@@ -274,4 +274,33 @@ final class EvidenceBuilder {
     static BranchName name(String branch, String participant) {
         return BranchName.of(TRANSACTION.value(), branch, participant);
     }
+
+    /** Makes the transaction a saga of one hour, with an open step that is ten minutes old. */
+    EvidenceBuilder saga(@Nullable String decision, String stepState) {
+        BranchView step = new BranchView("1.0tcc", "bank", null, stepState, 0, null, null, null, null, "step", null);
+        prepared.add(new PreparedBranch(
+                "a",
+                CLUSTER,
+                name("1.0tcc", "bank"),
+                Duration.ofHours(1),
+                Duration.ofMinutes(10),
+                List.of(),
+                new PreparedBranch.Tcc("fee", 0, null, true)));
+        reportedStatus = new ReportedStatus.Known(new TransactionView(
+                TRANSACTION.value(),
+                null,
+                decision == null ? "active" : "aborting",
+                decision,
+                null,
+                CREATED,
+                CREATED.plusSeconds(3_600),
+                decision == null ? null : DECIDED,
+                null,
+                List.of(step),
+                List.of(),
+                null,
+                null,
+                true));
+        return tccTable(DatabaseReading.TableAccess.READ);
+    }
 }

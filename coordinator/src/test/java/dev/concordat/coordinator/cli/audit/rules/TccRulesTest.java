@@ -95,4 +95,18 @@ class TccRulesTest {
                 .isEqualTo("UPDATE concordat_tcc SET resolution = 'cancel' WHERE transaction_id = '"
                         + EvidenceBuilder.TRANSACTION + "' AND branch = '1.0tcc' AND participant = 'bank';");
     }
+
+    @Test
+    void openStepCausesAWarningOnlyAfterTheDeadlineOfItsSaga() {
+        EvidenceBuilder scene = new EvidenceBuilder().saga(null, "enlisted");
+
+        assertThat(Verdict.of(scene.secondsAfterTheDecision(600).findings())).isEqualTo(Verdict.CLEAN);
+        assertThat(Verdict.of(scene.secondsAfterTheDecision(4_000).findings())).isEqualTo(Verdict.WARNINGS);
+    }
+
+    @Test
+    void stepThatCannotBeCancelledIsNoViolation() {
+        assertThat(Verdict.of(new EvidenceBuilder().saga("abort", "hazard").findings()))
+                .isEqualTo(Verdict.WARNINGS);
+    }
 }

@@ -1,0 +1,20 @@
+package dev.concordat.coordinator.cli.audit.rules;
+
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionView;
+
+/** Interprets the steps of a saga's view. */
+public final class Steps {
+
+    private Steps() {}
+
+    public static boolean isStep(BranchView branch) {
+        return BranchRequest.STEP.equals(branch.kind());
+    }
+
+    /** Whether the decision cancels this step. Even a commit cancels a step without a vote. */
+    public static boolean isToBeCancelled(TransactionView view, BranchView branch) {
+        return isStep(branch) && view.decision() != null && (view.decision().equals("abort") || branch.vote() == null);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.concordat.coordinator.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.coordinator.cli.Shell;
+import dev.concordat.coordinator.log.FeatureLevels;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests sagas through the API and the operator's commands of a running node. */
+@SequentialApplicationTests
+class SagaApiTest {
+
+    private static final String STEP = "{\"branch\":\"1\",\"participant\":\"shop\",\"kind\":\"step\"}";
+
+    @TempDir
+    static Path directory;
+
+    private static RunningNode node;
+
+    @BeforeAll
+    static void start() {
+        node = RunningNode.start(
+                directory, "--concordat.security.operator-token=0perator", "--concordat.max-saga-lifetime=40d");
+        eventually(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void beginIsIdempotentAndLimitedByMaxSagaLifetime() {
+        String path = "/v1/sagas/" + node.newId();
+
+        assertThat(node.put(path, "{\"timeout\":\"P40DT1S\"}").text("detail")).contains("concordat.max-saga-lifetime");
+        RunningNode.Response first = node.put(path, "{\"timeout\":\"P40D\"}");
+        RunningNode.Response repeated = node.put(path, "{}");
+
+        assertThat(List.of(first.status(), repeated.status())).containsExactly(201, 200);
+        assertThat(repeated.json()).isEqualTo(first.json());
+        assertThat(first.text("saga")).isEqualTo("true");
+        assertThat(Instant.parse(first.text("deadline"))).isAfter(Instant.now().plus(Duration.ofDays(39)));
+    }
+
+    @Test
+    void rejectsBranchesThatDoNotFitTheTransaction() {
+        String ordinary = node.post("/v1/transactions", "{}").text("transaction");
+        String saga = beginSaga();
+
+        assertThat(List.of(
+                        node.put("/v1/sagas/" + ordinary, "{}"),
+                        post(ordinary, "branches", STEP),
+                        post(saga, "branches", "{\"branch\":\"1\",\"participant\":\"shop\"}")))
+                .map(RunningNode.Response::slug)
+                .containsOnly("saga-conflict");
+        assertThat(List.of(
+                        post(saga, "commit", "{\"branches\":[" + STEP + "]}"),
+                        post(saga, "branches", STEP.replace("step", "stage")),
+                        post(saga, "branches", STEP.replace("}", ",\"instance\":\"i\"}"))))
+                .map(RunningNode.Response::slug)
+                .containsOnly("invalid-request");
+        assertThat(post(saga, "commit", "{\"branches\":[]}").text("status")).isEqualTo("committed");
+    }
+
+    @Test
+    void commitConfirmsVotedStepsAndCancelsTheOthers() throws IOException {
+        try (FixedResultParticipant cars = new FixedResultParticipant("done", "")) {
+            String id = beginSaga();
+            enlist(id, "cars", cars, "1", "2", "3");
+
+            post(id, "commit", "{\"branches\":[{\"branch\":\"2\",\"participant\":\"cars\",\"vote\":\"prepared\"}]}");
+
+            awaitStates(id, "aborted", "committed", "aborted");
+            assertThat(node.get("/v1/transactions/" + id).text("status")).isEqualTo("committed");
+        }
+    }
+
+    @Test
+    void failedCancelStopsTheChainUntilAnOperatorRetriesOrResolvesIt() throws IOException {
+        AtomicReference<String> result = new AtomicReference<>("hazard");
+        try (FixedResultParticipant flights = new FixedResultParticipant("done", "");
+                FixedResultParticipant hotels = new FixedResultParticipant(result::get, "no refund")) {
+            String id = beginSaga();
+            enlist(id, "flights", flights, "1");
+            enlist(id, "hotels", hotels, "2", "3");
+            post(id, "abort", "{}");
+            awaitStates(id, "enlisted", "enlisted", "hazard");
+
+            String inquiry = "{\"inquiries\":[{\"transaction\":\"" + id + "\",\"branch\":\"1\",\"expired\":true}]}";
+            assertThat(node.post("/v1/outcomes", inquiry).response().body()).contains("pending");
+            assertThat(node.get("/v1/undecided").text("branches")).isEqualTo("0");
+            assertThat(node.get("/actuator/prometheus").response().body())
+                    .containsPattern("concordat_sagas_blocked\\S* 1")
+                    .containsPattern("concordat_sagas_compensating\\S* 1");
+            assertThat(shell("show", id))
+                    .contains("saga " + id, "after branch 3", "hotels cannot cancel it", "no refund")
+                    .doesNotContain("delivered to flights");
+
+            assertThat(shell("resolve", id, "3", "--outcome=aborted", "--reason=refunded", "--yes"))
+                    .contains("Done");
+            awaitStates(id, "enlisted", "hazard", "resolved-by-operator");
+            result.set("done");
+            shell("retry", id);
+            awaitStates(id, "aborted", "aborted", "resolved-by-operator");
+        }
+    }
+
+    private static String beginSaga() {
+        return node.post("/v1/sagas", "{\"timeout\":\"P2D\"}").text("transaction");
+    }
+
+    private static RunningNode.Response post(String id, String action, String body) {
+        return node.post("/v1/transactions/" + id + "/" + action, body);
+    }
+
+    private static void enlist(String id, String name, FixedResultParticipant service, String... steps) {
+        node.put("/v1/participants/" + name + "/instances/1", "{\"url\":\"" + service.url() + "\",\"ttl\":\"PT1H\"}");
+        for (String step : steps) {
+            assertThat(post(id, "branches", STEP.replace("1", step).replace("shop", name))
+                            .text("kind"))
+                    .isEqualTo("step");
+        }
+    }
+
+    private static void awaitStates(String id, String... states) {
+        eventually(() -> node.get("/v1/transactions/" + id)
+                .json()
+                .findValuesAsString("state")
+                .equals(List.of(states)));
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
+    }
+
+    private static String shell(String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.add("--coordinator=" + node.base());
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
+        Shell.run(all, Map.of("CONCORDAT_TOKEN", "0perator"), stream, stream);
+        return output.toString(StandardCharsets.UTF_8);
+    }
+}
