@@ -43,11 +43,11 @@ class DeliveryResultTest {
     }
 
     @Test
-    void hazardResultIsValidOnlyForCommits() {
+    void abortOfAnOrdinaryBranchIsRetriedAfterAHazard() {
         assertResult(Decision.COMMIT, response("hazard", "gone")).isEqualTo(new DeliveryResult.Hazard("gone"));
         assertResult(Decision.ABORT, response("hazard", "gone"))
                 .isInstanceOfSatisfying(DeliveryResult.Failed.class, failed -> assertThat(failed.reason())
-                        .startsWith("unknown result"));
+                        .startsWith("retry: gone"));
     }
 
     @Test
