@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.context;
 
 import dev.concordat.protocol.BranchId;
+import java.util.List;
 
 /** The saga that a scope belongs to. */
 public interface SagaContext {
@@ -15,4 +16,18 @@ public interface SagaContext {
     void requestSuspension();
 
     boolean isSuspensionRequested();
+
+    /** Returns what the requests before a resumption have enlisted. */
+    EarlierBranches earlierBranches();
+
+    /**
+     * The branches of a resumed saga's earlier requests.
+     *
+     * @param listed the ids of those that a commit includes
+     * @param hasLeftOut whether failed calls have left others
+     */
+    record EarlierBranches(List<String> listed, boolean hasLeftOut) {
+
+        public static final EarlierBranches NONE = new EarlierBranches(List.of(), false);
+    }
 }

@@ -2,9 +2,11 @@ package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Vote;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -21,7 +23,11 @@ final class LeftOutLog {
 
     /** Must precede the commit request, because the process may die after it. */
     static void write(BranchScope scope, CompletionIntent intent) {
-        if (intent instanceof CompletionIntent.Abort || !scope.branches().hasLeftOutBranches()) {
+        SagaContext.EarlierBranches earlier =
+                scope.saga().map(SagaContext::earlierBranches).orElse(SagaContext.EarlierBranches.NONE);
+        if (intent instanceof CompletionIntent.Abort
+                || scope.saga().filter(SagaContext::isSuspensionRequested).isPresent()
+                || !(scope.branches().hasLeftOutBranches() || earlier.hasLeftOut())) {
             return;
         }
         List<String> listed = intent instanceof CompletionIntent.Commit commit
@@ -36,7 +42,8 @@ final class LeftOutLog {
                 .log(
                         "Unlisted branches are left out of the commit, transaction={}, listed={}, leftOut={}",
                         scope.transaction(),
-                        listed,
+                        Stream.concat(earlier.listed().stream(), listed.stream())
+                                .toList(),
                         leftOut);
     }
 }

@@ -83,6 +83,10 @@ public final class LockGuards implements ParticipantResource {
         return guarded.value() + SUFFIX;
     }
 
+    public static boolean isGuard(String branch) {
+        return branch.endsWith(SUFFIX);
+    }
+
     private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {
         BranchScope.current().ifPresent(scope -> scope.branches()
                 .setGlobalRollbackOnly(new AbortCause(

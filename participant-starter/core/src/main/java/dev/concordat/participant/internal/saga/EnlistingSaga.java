@@ -23,6 +23,7 @@ final class EnlistingSaga implements SagaContext {
     private final SagaClient coordinators;
     private final ParticipantName participant;
     private final @Nullable String suspensionRefusal;
+    private final EarlierBranches earlierBranches;
     private final Set<BranchId> guarded = ConcurrentHashMap.newKeySet();
     private volatile boolean suspensionRequested;
 
@@ -31,7 +32,9 @@ final class EnlistingSaga implements SagaContext {
             BranchScope scope,
             SagaClient coordinators,
             ParticipantName participant,
-            @Nullable String suspensionRefusal) {
+            @Nullable String suspensionRefusal,
+            EarlierBranches earlierBranches) {
+        this.earlierBranches = earlierBranches;
         this.scope = scope;
         this.coordinators = coordinators;
         this.participant = participant;
@@ -94,5 +97,10 @@ final class EnlistingSaga implements SagaContext {
     @Override
     public boolean isSuspensionRequested() {
         return suspensionRequested;
+    }
+
+    @Override
+    public EarlierBranches earlierBranches() {
+        return earlierBranches;
     }
 }

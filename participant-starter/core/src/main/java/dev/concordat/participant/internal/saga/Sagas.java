@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext.EarlierBranches;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
@@ -75,7 +76,8 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                 scope,
                 options.idempotencyKey() == null
                         ? null
-                        : "A saga with an idempotency key cannot be suspended, because the key would stay locked. Remove the key");
+                        : "A saga with an idempotency key cannot be suspended, because the key would stay locked. Remove the key",
+                EarlierBranches.NONE);
     }
 
     private static @Nullable String wireName(@Nullable String name) {
@@ -90,7 +92,8 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                 scope,
                 coordinators(scope),
                 participant,
-                "A called service cannot suspend the saga. Call suspend() in the service that began or resumed it"));
+                "A called service cannot suspend the saga. Call suspend() in the service that began or resumed it",
+                EarlierBranches.NONE));
     }
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
@@ -103,7 +106,7 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                 System::nanoTime,
                 prepare,
                 claim.cluster());
-        initiate(scope, null);
+        initiate(scope, null, claim.earlier());
         return scope;
     }
 
@@ -112,9 +115,9 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
         return new Suspensions(clusters, participant).suspend(scope, branches);
     }
 
-    private void initiate(BranchScope scope, @Nullable String suspensionRefusal) {
+    private void initiate(BranchScope scope, @Nullable String suspensionRefusal, EarlierBranches earlier) {
         scope.branches().requireDecision();
-        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, suspensionRefusal));
+        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, suspensionRefusal, earlier));
     }
 
     private SagaClient coordinators(BranchScope scope) {

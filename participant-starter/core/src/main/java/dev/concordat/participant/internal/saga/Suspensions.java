@@ -8,6 +8,8 @@ import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext.EarlierBranches;
+import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -19,8 +21,11 @@ import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +45,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     private static final long PAUSE_MILLIS = 50;
 
     /** The right to continue a saga, with branch ids below {@code prefix}. */
-    record Claim(OwningCluster cluster, Instant deadline, BranchId prefix) {}
+    record Claim(OwningCluster cluster, Instant deadline, BranchId prefix, EarlierBranches earlier) {}
 
     private record Found(Cluster cluster, JsonValue view) {}
 
@@ -83,13 +88,30 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
                 return new Claim(
                         clusters.hasMultiple() ? found.cluster().asOwner(true) : clusters.defaultOwner(),
                         Instant.parse(found.view().path("deadline").asString("")),
-                        new BranchId("r" + number));
+                        new BranchId("r" + number),
+                        earlierBranches(found.view()));
             }
         } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
         throw notResumed(
                 id,
                 State.RUNNING,
                 "another request is running in it. Retry later. If that request has died, the saga aborts at its deadline");
+    }
+
+    /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */
+    private static EarlierBranches earlierBranches(JsonValue view) {
+        List<String> listed = new ArrayList<>();
+        Set<String> others = new HashSet<>();
+        for (JsonValue branch : view.path("branches")) {
+            String id = branch.path("branch").asString("");
+            if (LockGuards.isGuard(id) || (branch.hasNonNull("kind") && !branch.hasNonNull("vote"))) {
+                others.add(id);
+            } else if (!Vote.READ_ONLY.wireName().equals(branch.path("vote").asString(""))) {
+                listed.add(id);
+            }
+        }
+        listed.forEach(id -> others.remove(LockGuards.idOf(new BranchId(id))));
+        return new EarlierBranches(listed, !others.isEmpty());
     }
 
     /** The random instance name distinguishes a repetition of this request from another request's claim. */
