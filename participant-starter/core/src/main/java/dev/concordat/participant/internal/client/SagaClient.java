@@ -31,7 +31,7 @@ public final class SagaClient {
      * A coordinator's response.
      *
      * @param status the HTTP status; 0 without a response, in which case the request may or may not have taken effect
-     * @param body the transaction's view, or the problem details
+     * @param body the view of the saga or of the enlisted branch, or the problem details
      */
     public record Reply(int status, JsonValue body, String detail) {
 

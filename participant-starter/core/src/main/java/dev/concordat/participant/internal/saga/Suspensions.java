@@ -51,32 +51,35 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
 
     Optional<CommitReply> suspend(BranchScope scope, List<BranchRequest> branches) {
         SagaClient coordinators = clusters.get(scope.cluster()).client().sagas();
-        SagaClient.Reply reply = coordinators.find(scope.transaction());
-        if (reply.isOk() && reply.body().hasNonNull("reason")) {
+        Optional<SagaClient.Reply> rejected = branches.stream()
+                .map(branch -> coordinators.enlist(scope.transaction(), branch))
+                .filter(reply -> !reply.isOk())
+                .findFirst();
+        SagaClient.Reply view =
+                rejected.filter(SagaClient.Reply::isLost).orElseGet(() -> coordinators.find(scope.transaction()));
+        if (view.isOk() && view.body().hasNonNull("reason")) {
             return Optional.of(
-                    new CommitReply.Aborted(reply.body().path("reason").asString("")));
+                    new CommitReply.Aborted(view.body().path("reason").asString("")));
         }
-        for (int i = 0; i < branches.size() && reply.isOk(); i++) {
-            reply = coordinators.enlist(scope.transaction(), branches.get(i));
+        if (rejected.isPresent() || !view.isOk()) {
+            SagaClient.Reply failure = rejected.orElse(view);
+            return notSuspended(failure.abortReason(), failure.detail());
         }
-        String failed = "the saga could not be suspended: ";
-        if (reply.isOk() && reply.body().path("branches").valueStream().count() + 2 > Limits.MAX_BRANCHES) {
-            return Optional.of(new CommitReply.NothingDecided(
+        if (view.body().path("branches").valueStream().count() + 2 > Limits.MAX_BRANCHES) {
+            return notSuspended(
                     AbortHeader.TOO_LARGE,
-                    failed + "suspending and resuming need two of its " + Limits.MAX_BRANCHES + " branches"));
+                    "suspending and resuming need two of its " + Limits.MAX_BRANCHES + " branches");
         }
-        if (reply.isOk()) {
-            reply = coordinators.enlist(
-                    scope.transaction(), marker(SUSPENDED + (count(reply.body(), RESUMED) + 1), null));
-            if (!reply.isOk()) {
-                // An earlier attempt may have succeeded, after which another request could commit.
-                return Optional.of(
-                        new CommitReply.Unknown("the saga's suspension was not confirmed: " + reply.detail()));
-            }
-        }
-        return reply.isOk()
+        SagaClient.Reply marked =
+                coordinators.enlist(scope.transaction(), marker(SUSPENDED + (count(view.body(), RESUMED) + 1), null));
+        // Despite a rejection, an earlier attempt may have succeeded, after which another request could commit.
+        return marked.isOk()
                 ? Optional.empty()
-                : Optional.of(new CommitReply.NothingDecided(reply.abortReason(), failed + reply.detail()));
+                : Optional.of(new CommitReply.Unknown("the saga's suspension was not confirmed: " + marked.detail()));
+    }
+
+    private static Optional<CommitReply> notSuspended(String reason, String cause) {
+        return Optional.of(new CommitReply.NothingDecided(reason, "the saga could not be suspended: " + cause));
     }
 
     Claim claim(TransactionId id) {
