@@ -2,15 +2,14 @@ package dev.concordat.participant;
 
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}.
+ * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
+ * options with the {@code with} methods: a constructor leaves those that are not record components at their defaults.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -21,13 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param prepare when participants prepare
  * @param locks the names of the locks to acquire before the work runs
  * @param lockWait the longest wait for them, or null for {@code concordat.locks.max-wait}
- * @param awaitCompletion the longest wait after the decision until all databases show the commit, or null for {@code
- *     concordat.await-completion}
- * @param snapshot the participants to read from one consistent snapshot; empty for a transaction that may write
- * @param idempotencyKey the key of which at most one transaction commits, or null
- * @param idempotencyArguments the values that must be equal in all calls with that key
- * @param saga whether the TCC branches are steps that an abort cancels last first
- * @param resume the suspended saga in which the work runs, or null
  */
 public record GlobalTransactionOptions(
         @Nullable String name,
@@ -38,13 +30,7 @@ public record GlobalTransactionOptions(
         boolean tolerateLostCalls,
         Prepare prepare,
         List<String> locks,
-        @Nullable Duration lockWait,
-        @Nullable Duration awaitCompletion,
-        List<String> snapshot,
-        @Nullable String idempotencyKey,
-        List<@Nullable Object> idempotencyArguments,
-        boolean saga,
-        @Nullable TransactionId resume) {
+        @Nullable Duration lockWait) {
 
     private static final int MAX_KEY_LENGTH = 255;
 
@@ -75,45 +61,7 @@ public record GlobalTransactionOptions(
         this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, List.of(), null);
     }
 
-    /** Creates options with the default wait for completion, and without a snapshot or an idempotency key. */
-    public GlobalTransactionOptions(
-            @Nullable String name,
-            @Nullable Duration timeout,
-            Propagation propagation,
-            List<Class<? extends Throwable>> rollbackFor,
-            List<Class<? extends Throwable>> noRollbackFor,
-            boolean tolerateLostCalls,
-            Prepare prepare,
-            List<String> locks,
-            @Nullable Duration lockWait) {
-        this(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                null,
-                List.of(),
-                null,
-                List.of(),
-                false,
-                null);
-    }
-
     public GlobalTransactionOptions {
-        if (awaitCompletion != null && awaitCompletion.isNegative()) {
-            throw new IllegalArgumentException(
-                    "awaitCompletion must not be negative; use 0s to return at the decision");
-        }
-        snapshot = List.copyOf(snapshot);
-        if (idempotencyKey != null) {
-            requireValidKey(idempotencyKey);
-        }
-        idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
@@ -122,87 +70,67 @@ public record GlobalTransactionOptions(
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
         }
         rollbackFor = List.copyOf(rollbackFor);
-        noRollbackFor = List.copyOf(noRollbackFor);
+        noRollbackFor = ExtraOptions.of(noRollbackFor).attachTo(noRollbackFor);
+    }
+
+    /** Returns the exceptions that do not abort. */
+    @Override
+    public List<Class<? extends Throwable>> noRollbackFor() {
+        return List.copyOf(noRollbackFor);
+    }
+
+    /** Returns the longest wait until all databases show the commit, or null for {@code concordat.await-completion}. */
+    public @Nullable Duration awaitCompletion() {
+        return ExtraOptions.of(noRollbackFor).awaitCompletion();
+    }
+
+    /** Returns the participants to read from one consistent snapshot; empty for a transaction that may write. */
+    public List<String> snapshot() {
+        return ExtraOptions.of(noRollbackFor).snapshot();
+    }
+
+    /** Returns the key of which at most one transaction commits, or null. */
+    public @Nullable String idempotencyKey() {
+        return ExtraOptions.of(noRollbackFor).idempotencyKey();
+    }
+
+    /** Returns the values that must be equal in all calls with the idempotency key. */
+    public List<@Nullable Object> idempotencyArguments() {
+        return ExtraOptions.of(noRollbackFor).idempotencyArguments();
+    }
+
+    /** Returns whether the TCC branches are steps that an abort cancels last first. */
+    public boolean saga() {
+        return ExtraOptions.of(noRollbackFor).saga();
+    }
+
+    /** Returns the suspended saga in which the work runs, or null. */
+    public @Nullable TransactionId resume() {
+        return ExtraOptions.of(noRollbackFor).resume();
     }
 
     /** Returns a copy with the given name. */
     public GlobalTransactionOptions withName(String newName) {
         return new GlobalTransactionOptions(
-                newName,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                newName, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given timeout. */
     public GlobalTransactionOptions withTimeout(Duration newTimeout) {
         return new GlobalTransactionOptions(
-                name,
-                newTimeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                name, newTimeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given propagation mode. */
     public GlobalTransactionOptions withPropagation(Propagation newPropagation) {
         return new GlobalTransactionOptions(
-                name,
-                timeout,
-                newPropagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
         return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                newPrepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, newPrepare, locks, lockWait);
     }
 
     /** Returns a copy that acquires these locks. They are names, not expressions. */
@@ -216,53 +144,23 @@ public record GlobalTransactionOptions(
                 tolerateLostCalls,
                 prepare,
                 List.of(names),
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                lockWait);
     }
 
     /** Returns a copy with the given longest wait for its locks. */
     public GlobalTransactionOptions withLockWait(Duration newLockWait) {
         return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                newLockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, newLockWait);
     }
 
     /** Returns a copy with the given longest wait for all databases to show the commit; zero returns at the decision. */
     public GlobalTransactionOptions withAwaitCompletion(Duration newAwaitCompletion) {
-        return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                newAwaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+        if (newAwaitCompletion.isNegative()) {
+            throw new IllegalArgumentException(
+                    "awaitCompletion must not be negative; use 0s to return at the decision");
+        }
+        return with(new ExtraOptions(
+                newAwaitCompletion, snapshot(), idempotencyKey(), idempotencyArguments(), saga(), resume()));
     }
 
     /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
@@ -270,22 +168,8 @@ public record GlobalTransactionOptions(
         if (participants.length == 0) {
             throw new IllegalArgumentException("a snapshot needs the name of at least one participant");
         }
-        return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                List.of(participants),
-                idempotencyKey,
-                idempotencyArguments,
-                saga,
-                resume);
+        return with(new ExtraOptions(
+                awaitCompletion(), List.of(participants), idempotencyKey(), idempotencyArguments(), saga(), resume()));
     }
 
     /**
@@ -300,27 +184,13 @@ public record GlobalTransactionOptions(
 
     /** Like {@link #withIdempotencyKey(String)}, and rejects a repeated call whose {@code arguments} differ. */
     public GlobalTransactionOptions withIdempotencyKey(String key, @Nullable Object... arguments) {
-        return new GlobalTransactionOptions(
-                name,
-                timeout,
-                propagation,
-                rollbackFor,
-                noRollbackFor,
-                tolerateLostCalls,
-                prepare,
-                locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                requireValidKey(key),
-                Arrays.asList(arguments),
-                saga,
-                resume);
+        return with(new ExtraOptions(
+                awaitCompletion(), snapshot(), requireValidKey(key), Arrays.asList(arguments), saga(), resume()));
     }
 
     /** Returns a copy that begins a {@linkplain GlobalTransactional#saga() saga}. */
     public GlobalTransactionOptions withSaga() {
-        return asSaga(resume);
+        return asSaga(resume());
     }
 
     /** Returns a copy that {@linkplain GlobalTransactional#resume() resumes} the suspended saga with this id. */
@@ -329,22 +199,21 @@ public record GlobalTransactionOptions(
     }
 
     private GlobalTransactionOptions asSaga(@Nullable TransactionId id) {
+        return with(
+                new ExtraOptions(awaitCompletion(), snapshot(), idempotencyKey(), idempotencyArguments(), true, id));
+    }
+
+    private GlobalTransactionOptions with(ExtraOptions extra) {
         return new GlobalTransactionOptions(
                 name,
                 timeout,
                 propagation,
                 rollbackFor,
-                noRollbackFor,
+                extra.attachTo(noRollbackFor),
                 tolerateLostCalls,
                 prepare,
                 locks,
-                lockWait,
-                awaitCompletion,
-                snapshot,
-                idempotencyKey,
-                idempotencyArguments,
-                true,
-                id);
+                lockWait);
     }
 
     private static String requireValidKey(@Nullable String key) {

@@ -83,7 +83,7 @@ final class GlobalTransactionalSource {
 
     private static GlobalTransactionOptions options(GlobalTransactional annotation, Method method, Class<?> type) {
         String name = annotation.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : annotation.name();
-        return new GlobalTransactionOptions(
+        GlobalTransactionOptions options = new GlobalTransactionOptions(
                 name,
                 duration(annotation.timeout()),
                 annotation.propagation(),
@@ -92,13 +92,15 @@ final class GlobalTransactionalSource {
                 annotation.tolerateLostCalls(),
                 annotation.prepare(),
                 List.of(),
-                duration(annotation.lockWait()),
-                duration(annotation.awaitCompletion()),
-                List.of(annotation.snapshot()),
-                null,
-                List.of(),
-                annotation.saga(),
-                null);
+                duration(annotation.lockWait()));
+        Duration awaitCompletion = duration(annotation.awaitCompletion());
+        if (awaitCompletion != null) {
+            options = options.withAwaitCompletion(awaitCompletion);
+        }
+        if (annotation.saga()) {
+            options = options.withSaga();
+        }
+        return annotation.snapshot().length == 0 ? options : options.withSnapshot(annotation.snapshot());
     }
 
     private static @Nullable Duration duration(String attribute) {
