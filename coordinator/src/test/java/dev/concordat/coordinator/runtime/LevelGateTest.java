@@ -64,4 +64,18 @@ class LevelGateTest {
 
         assertThat(begun).isInstanceOf(Reply.Accepted.class);
     }
+
+    @Test
+    void rejectsASagaAndAStepWhileANodeIsAtLevelSeven() {
+        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 7, "0.1.0"));
+        fixture.coordinator.raiseLevel(7, List.of("n1"));
+        BranchSpec step = new BranchSpec(HELD.branch(), HELD.participant(), null, null, null, true);
+
+        assertThatThrownBy(() -> fixture.coordinator.beginSaga(id, null, Duration.ofDays(1), Requester.UNIDENTIFIED))
+                .isInstanceOf(LevelTooLowException.class)
+                .hasMessageContainingAll("A saga needs feature level 8", "Upgrade node n1");
+        assertThatThrownBy(() -> fixture.coordinator.enlist(id, step, Requester.UNIDENTIFIED))
+                .hasMessageContaining("A saga needs feature level 8");
+        assertThat(fixture.log.applied().table().find(id)).isNull();
+    }
 }

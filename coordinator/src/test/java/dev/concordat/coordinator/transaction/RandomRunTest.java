@@ -62,6 +62,9 @@ class RandomRunTest {
         all.remove(name(Rejection.TooManyBranches.class));
         all.remove(name(Rejection.DirectoryFull.class));
         all.remove(name(Rejection.DatabaseConflict.class));
+        // Sagas have a simulation of their own.
+        all.remove(name(Rejection.NotASaga.class));
+        all.remove(name(Rejection.OnlySteps.class));
         // Locks have random runs of their own.
         all.remove(name(Command.Locking.class));
         all.remove(name(Reply.OfLocks.class));
