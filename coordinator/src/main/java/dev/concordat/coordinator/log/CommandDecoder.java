@@ -46,6 +46,7 @@ final class CommandDecoder {
                 new Command.RaiseLevel(
                         from.getRaiseLevel().getLevel(), from.getRaiseLevel().getMembersList());
             case RECORD_ACTION -> decode(from.getRecordAction());
+            case WRITE_DOCUMENT -> DocumentCodec.decode(from.getWriteDocument());
             case LOCKING -> LockCommandCodec.decode(from.getLocking());
             case ADVANCE_TIME -> new Command.AdvanceTime();
             case KIND_NOT_SET -> throw ValueCodec.unknown("kind of a command");

@@ -35,6 +35,7 @@ final class CommandEncoder {
             case Command.RaiseLevel typed ->
                 builder.getRaiseLevelBuilder().setLevel(typed.level()).addAllMembers(typed.members());
             case Command.RecordAction typed -> builder.setRecordAction(encode(typed));
+            case Command.WriteDocument typed -> builder.setWriteDocument(DocumentCodec.encode(typed));
             case Command.Locking typed -> builder.setLocking(LockCommandCodec.encode(typed));
             case Command.AdvanceTime typed -> builder.setAdvanceTime(CommandRecord.AdvanceTime.getDefaultInstance());
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * traces, operator actions are entries, the log records unreachable participants, and snapshots contain summaries of
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
- * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas.
+ * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
  */
 public final class FeatureLevels {
 
@@ -29,6 +29,7 @@ public final class FeatureLevels {
     private static final int POLLING = 5;
     private static final int LOCKS = 6;
     private static final int SAGAS = 8;
+    private static final int DOCUMENTS = 8;
     private static final int NEWEST = 8;
 
     private FeatureLevels() {}
@@ -129,6 +130,7 @@ public final class FeatureLevels {
             case Command.ForgetNode other -> FIRST;
             case Command.RaiseLevel other -> FIRST;
             case Command.Locking locking -> LOCKS;
+            case Command.WriteDocument write -> DOCUMENTS;
             case Command.AdvanceTime other -> FIRST;
         };
     }

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Document;
 import dev.concordat.coordinator.transaction.LockOperation;
 import java.util.List;
 
@@ -18,6 +19,7 @@ public final class NewWork {
         return command instanceof Command.Begin
                 || command instanceof Command.Enlist
                 || command instanceof Command.DecideCommit
+                || (command instanceof Command.WriteDocument write && write.expectedVersion() == Document.ABSENT)
                 || (command instanceof Command.Locking locking && locking.operation() instanceof LockOperation.Acquire);
     }
 

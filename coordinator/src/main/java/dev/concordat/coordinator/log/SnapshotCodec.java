@@ -9,6 +9,7 @@ import dev.concordat.coordinator.log.wire.SnapshotTrailer;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.DocumentTable;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -78,6 +79,7 @@ public final class SnapshotCodec {
             records++;
         }
         records += LockTableCodec.write(state.locks(), checked);
+        records += DocumentCodec.write(state.documents(), checked);
         SnapshotTrailer trailer = SnapshotTrailer.newBuilder()
                 .setRecords(records)
                 .setChecksum((int) checked.getChecksum().getValue())
@@ -101,6 +103,7 @@ public final class SnapshotCodec {
             Map<ParticipantName, Outage> outages = new TreeMap<>();
             List<ClusterNode> nodes = new ArrayList<>();
             LockTableCodec locks = new LockTableCodec();
+            DocumentTable documents = DocumentTable.EMPTY;
             while (true) {
                 int checksum = (int) checked.getChecksum().getValue();
                 SnapshotRecord record = next(checked);
@@ -115,16 +118,21 @@ public final class SnapshotCodec {
                     case LOCK_COUNTERS -> locks.add(record.getLockCounters());
                     case LOCK -> locks.add(record.getLock());
                     case LOCK_WAITER -> locks.add(record.getLockWaiter());
+                    case DOCUMENT ->
+                        documents = documents.with(
+                                record.getDocument().getKey(), DocumentCodec.decode(record.getDocument()));
                     case TRAILER -> {
                         long records = (long) transactions.size()
                                 + summaries.size()
                                 + instances.size()
                                 + outages.size()
                                 + nodes.size()
-                                + locks.records();
+                                + locks.records()
+                                + documents.byKey().size();
                         verify(record.getTrailer(), records, checksum);
                         return restore(header, transactions, summaries, instances, outages, nodes)
-                                .withRestoredLocks(locks.table());
+                                .withRestoredLocks(locks.table())
+                                .withDocuments(documents);
                     }
                     case HEADER, KIND_NOT_SET -> throw ValueCodec.unknown("record in a snapshot");
                 }

@@ -224,6 +224,14 @@ public sealed interface Command {
      */
     record Locking(long request, LockOperation operation) implements Command {}
 
+    /**
+     * Replaces a document if it has the expected version, and otherwise has no effect.
+     *
+     * @param document null to delete it
+     */
+    record WriteDocument(
+            String key, long expectedVersion, @Nullable Document document) implements Command {}
+
     /** Advances log time on an idle cluster. Carries nothing but the entry's timestamp. */
     record AdvanceTime() implements Command {}
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory the participants' instances
  * @param nodes the coordinator nodes and the active feature level
  * @param locks the locks and their waiters
+ * @param documents the state of features that have no rules in the state machine
  */
 public record CoordinatorState(
         Policy policy,
@@ -30,7 +31,8 @@ public record CoordinatorState(
         TransactionTable table,
         InstanceDirectory directory,
         ClusterNodes nodes,
-        LockTable locks) {
+        LockTable locks,
+        DocumentTable documents) {
 
     public CoordinatorState {
         if (now.isBefore(horizon)) {
@@ -46,10 +48,11 @@ public record CoordinatorState(
                 TransactionTable.EMPTY,
                 InstanceDirectory.EMPTY,
                 ClusterNodes.NONE,
-                LockTable.UNUSED);
+                LockTable.UNUSED,
+                DocumentTable.EMPTY);
     }
 
-    /** Rebuilds the state from the contents of a snapshot, except for its {@linkplain #withRestoredLocks locks}. */
+    /** Rebuilds the state from the contents of a snapshot, except for its locks and documents. */
     public static CoordinatorState restore(
             Policy policy,
             LogTime now,
@@ -69,7 +72,8 @@ public record CoordinatorState(
         for (Map.Entry<ParticipantName, Outage> outage : outages.entrySet()) {
             directory = directory.with(outage.getKey(), outage.getValue());
         }
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, LockTable.UNUSED);
+        return new CoordinatorState(
+                policy, now, horizon, table, directory, nodes, LockTable.UNUSED, DocumentTable.EMPTY);
     }
 
     /**
@@ -165,15 +169,15 @@ public record CoordinatorState(
 
     private CoordinatorState with(Policy newPolicy, LogTime newTime) {
         LogTime newHorizon = LogTime.max(horizon, newTime.minus(newPolicy.maxLifetime()));
-        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks);
+        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks, documents);
     }
 
     CoordinatorState withDirectory(InstanceDirectory changed) {
-        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks);
+        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks, documents);
     }
 
     CoordinatorState withNodes(ClusterNodes changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks);
+        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks, documents);
     }
 
     /** Adds the locks of a snapshot or a backup. */
@@ -182,11 +186,15 @@ public record CoordinatorState(
     }
 
     public CoordinatorState withLocks(LockTable changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed, documents);
+    }
+
+    public CoordinatorState withDocuments(DocumentTable changed) {
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, changed);
     }
 
     CoordinatorState withTable(TransactionTable changed) {
-        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks);
+        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks, documents);
     }
 
     @Nullable

@@ -41,6 +41,8 @@ public final class Protocol {
             case Command.ForgetNode forget -> NodeRules.forget(state, forget);
             case Command.RaiseLevel raise -> NodeRules.raise(state, raise);
             case Command.Locking locking -> LockRules.apply(state, locking);
+            case Command.WriteDocument write ->
+                state.withDocuments(state.documents().apply(write)).withoutResult();
             case Command.AdvanceTime advance -> state.withoutResult();
         };
     }

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Document;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LogTime;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
 
     /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
-    static final int KINDS = 21;
+    static final int KINDS = 22;
 
     private static final long NOW = System.currentTimeMillis();
 
@@ -84,6 +85,13 @@ public final class Samples {
             case 18 -> new Command.ReportReach(participant(random), text(random));
             case 19 -> new Command.RecordAction("alice", "snapshot", text(random), text(random));
             case 20 -> new Command.Locking(random.nextLong(), lockOperation(random, id));
+            case 21 ->
+                new Command.WriteDocument(
+                        "key" + random.nextInt(3),
+                        random.nextInt(3),
+                        random.nextBoolean()
+                                ? null
+                                : new Document(random.nextInt(1, 3), time(random, millis), "content"));
             default -> throw new IllegalArgumentException("kinds are 0 to " + (KINDS - 1));
         };
     }

@@ -99,7 +99,8 @@ public enum Mutant implements StateMachineVariant {
                             next.table(),
                             next.directory(),
                             next.nodes(),
-                            next.locks()),
+                            next.locks(),
+                            next.documents()),
                     step.reply(),
                     step.effects());
         }
@@ -233,7 +234,8 @@ public enum Mutant implements StateMachineVariant {
                             without,
                             next.directory(),
                             next.nodes(),
-                            next.locks()),
+                            next.locks(),
+                            next.documents()),
                     step.reply(),
                     step.effects());
         }
@@ -292,7 +294,8 @@ public enum Mutant implements StateMachineVariant {
                     restarted.table(),
                     restarted.directory(),
                     restarted.nodes(),
-                    restarted.locks());
+                    restarted.locks(),
+                    restarted.documents());
         }
     },
     RESTORES_WITHOUT_THE_LOST_TIME {
@@ -347,7 +350,8 @@ public enum Mutant implements StateMachineVariant {
                 without.table().put(transaction),
                 without.directory(),
                 without.nodes(),
-                without.locks());
+                without.locks(),
+                without.documents());
     }
 
     private static CoordinatorState without(CoordinatorState state, TransactionId id) {
@@ -358,7 +362,8 @@ public enum Mutant implements StateMachineVariant {
                 state.table().without(id),
                 state.directory(),
                 state.nodes(),
-                state.locks());
+                state.locks(),
+                state.documents());
     }
 
     /** Replaces the summaries that this step created with altered ones. */

@@ -68,6 +68,8 @@ class RandomRunTest {
         // Locks have random runs of their own.
         all.remove(name(Command.Locking.class));
         all.remove(name(Reply.OfLocks.class));
+        // Documents do not interact with transactions.
+        all.remove(name(Command.WriteDocument.class));
         return all;
     }
 

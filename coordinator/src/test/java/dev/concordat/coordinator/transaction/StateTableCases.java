@@ -108,6 +108,9 @@ final class StateTableCases {
         commands.put("ForgetNode", new Command.ForgetNode("n1"));
         commands.put("RaiseLevel", new Command.RaiseLevel(2, List.of("n1")));
         commands.put("RecordAction", new Command.RecordAction("alice", "snapshot", "n1", null));
+        commands.put(
+                "WriteDocument",
+                new Command.WriteDocument("key", Document.ABSENT, new Document(1, LogTime.ZERO, "content")));
         commands.put("AdvanceTime", new Command.AdvanceTime());
         return commands;
     }
