@@ -56,10 +56,13 @@ class ArchitectureTest {
             Map.entry("cluster", List.of("config")),
             Map.entry("history", List.of("config")),
             Map.entry("console", List.of("config")),
+            Map.entry("lra", List.of("config")),
             Map.entry("docs", List.of()),
-            Map.entry("web", List.of("cut", "deadlock", "rest", "cluster", "history", "console", "docs", "config")),
+            Map.entry(
+                    "web",
+                    List.of("lra", "cut", "deadlock", "rest", "cluster", "history", "console", "docs", "config")),
             Map.entry("observability", List.of("cut", "deadlock", "config")),
-            Map.entry("dispatch", List.of("config")),
+            Map.entry("dispatch", List.of("lra", "config")),
             Map.entry("deadline", List.of("config")),
             Map.entry("discovery", List.of("config")),
             Map.entry("deadlock", List.of()),
@@ -68,6 +71,7 @@ class ArchitectureTest {
             Map.entry(
                     "runtime",
                     List.of(
+                            "lra",
                             "cut",
                             "deadlock",
                             "rest",
@@ -94,10 +98,21 @@ class ArchitectureTest {
                             "cli")),
             Map.entry(
                     "security",
-                    List.of("cut", "deadlock", "web", "rest", "cluster", "history", "console", "dispatch", "config")),
+                    List.of(
+                            "lra",
+                            "cut",
+                            "deadlock",
+                            "web",
+                            "rest",
+                            "cluster",
+                            "history",
+                            "console",
+                            "dispatch",
+                            "config")),
             Map.entry(
                     "loop",
                     List.of(
+                            "lra",
                             "discovery",
                             "cut",
                             "deadlock",
@@ -112,6 +127,7 @@ class ArchitectureTest {
             Map.entry(
                     "transaction",
                     List.of(
+                            "lra",
                             "cut",
                             "deadlock",
                             "rest",

@@ -3,6 +3,8 @@ package dev.concordat.coordinator.security;
 import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -44,6 +46,9 @@ public final class AllowedUrls {
     private static final Pattern WILDCARD_PATTERN = Pattern.compile("(?:(?<scheme>https?)://)?"
             + "(?:\\*\\.(?<suffix>[a-z0-9.-]+)|(?<range>(?:[0-9.]+|\\[[0-9a-f:]+]|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)/[0-9]{1,3}))"
             + "(?<rest>[:/].*)?");
+
+    private static final Pattern ILLEGAL_IN_QUERY =
+            Pattern.compile("[^A-Za-z0-9._~!$&'()*+,;=:@/?%\\[\\]-]|%(?![0-9A-Fa-f]{2})");
 
     private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.{1,2}/");
 
@@ -98,6 +103,22 @@ public final class AllowedUrls {
         }
         allowedCache.add(url);
         return null;
+    }
+
+    /** Percent-encodes the characters that are illegal in a query, and keeps existing escapes. */
+    public static String encodeQuery(String query) {
+        HexFormat escapes = HexFormat.of().withPrefix("%").withUpperCase();
+        return ILLEGAL_IN_QUERY
+                .matcher(query)
+                .replaceAll(illegal -> escapes.formatHex(illegal.group().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Like {@link #refusalOf}, for a URL that may have a query. */
+    public @Nullable String refusalOfLink(String url) {
+        int query = url.contains("?") ? url.indexOf('?') : url.length();
+        return ILLEGAL_IN_QUERY.matcher(url).find(query)
+                ? "its query has a character that must be percent-encoded"
+                : refusalOf(url.substring(0, query));
     }
 
     /**

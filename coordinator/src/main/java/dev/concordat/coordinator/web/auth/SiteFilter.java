@@ -25,7 +25,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
 final class SiteFilter extends OncePerRequestFilter {
 
     private static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
-    private static final List<String> API_PATHS = List.of("/v1", "/console/live");
+    private static final List<String> API_PATHS = List.of("/v1", "/console/live", "/lra-coordinator");
 
     private final SiteRules rules;
     private final ProblemWriter writer;

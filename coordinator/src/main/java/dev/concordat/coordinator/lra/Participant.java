@@ -1,0 +1,32 @@
+package dev.concordat.coordinator.lra;
+
+/**
+ * A participant or listener of one LRA.
+ *
+ * @param id the last path segment of its recovery URL
+ * @param owner the principal that enlisted it, or empty for an anonymous caller
+ * @param data returned to it with every callback
+ */
+record Participant(String id, String lra, String owner, Links links, String data, Progress progress) {
+
+    Participant with(Progress newProgress) {
+        return new Participant(id, lra, owner, links, data, newProgress);
+    }
+
+    /** Replaces the given links, and the data unless that is empty. Pending callbacks become due immediately. */
+    Participant updated(Links newLinks, String newData) {
+        return new Participant(
+                id, lra, owner, links.overriddenBy(newLinks), newData.isEmpty() ? data : newData, progress.dueNow());
+    }
+
+    /** Whether it has yet to complete or compensate, given the status of its LRA. */
+    boolean isOutstanding(LraStatus status) {
+        return status.isEnding()
+                && (progress.state() == Progress.State.PENDING || progress.state() == Progress.State.CALLED)
+                && links.has(status.isClose() ? Relation.COMPLETE : Relation.COMPENSATE);
+    }
+
+    boolean hasFailed() {
+        return progress.state() == Progress.State.FAILED;
+    }
+}
