@@ -49,6 +49,13 @@
         <module>stack</module>
       </modules>
     </profile>
+    <!-- Needs the coordinator's jar; see docs/lra.md. -->
+    <profile>
+      <id>lra</id>
+      <modules>
+        <module>lra</module>
+      </modules>
+    </profile>
     <!-- Switches the default profile off. -->
     <profile>
       <id>quick</id>
