@@ -46,6 +46,7 @@ final class CommandDecoder {
                 new Command.RaiseLevel(
                         from.getRaiseLevel().getLevel(), from.getRaiseLevel().getMembersList());
             case RECORD_ACTION -> decode(from.getRecordAction());
+            case WRITE_DOCUMENT -> DocumentCodec.decode(from.getWriteDocument());
             case LOCKING -> LockCommandCodec.decode(from.getLocking());
             case ADVANCE_TIME -> new Command.AdvanceTime();
             case KIND_NOT_SET -> throw ValueCodec.unknown("kind of a command");
@@ -57,13 +58,14 @@ final class CommandDecoder {
                 new TransactionId(from.getTransaction()),
                 from.hasName() ? ValueCodec.intern(from.getName()) : null,
                 ValueCodec.decode(from.getTimeout()),
-                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
+                from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null,
+                from.getSaga());
     }
 
     private static Command decode(CommandRecord.Enlist from) {
         return new Command.Enlist(
                 new TransactionId(from.getTransaction()),
-                ValueCodec.decode(from.getBranch()),
+                BranchSpecCache.decode(from.getBranch()),
                 from.hasOwner() ? ValueCodec.intern(from.getOwner()) : null);
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * traces, operator actions are entries, the log records unreachable participants, and snapshots contain summaries of
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
- * the same formats, and changes the rules for locks and for the owner of a transaction.
+ * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
  */
 public final class FeatureLevels {
 
@@ -28,7 +28,9 @@ public final class FeatureLevels {
     private static final int JOINT_ENTRIES = 4;
     private static final int POLLING = 5;
     private static final int LOCKS = 6;
-    private static final int NEWEST = 7;
+    private static final int SAGAS = 8;
+    private static final int DOCUMENTS = 8;
+    private static final int NEWEST = 8;
 
     private FeatureLevels() {}
 
@@ -42,12 +44,19 @@ public final class FeatureLevels {
 
     /** Returns the level required to write these branches. */
     public static int neededBy(List<BranchSpec> branches) {
+        int level = FIRST;
         for (BranchSpec branch : branches) {
-            if (branch.instance() != null) {
-                return HELD_BRANCHES;
+            if (branch.step()) {
+                return SAGAS;
             }
+            level = branch.instance() == null ? level : HELD_BRANCHES;
         }
-        return FIRST;
+        return level;
+    }
+
+    /** Returns the level required to write sagas and their steps. */
+    public static int neededBySagas() {
+        return SAGAS;
     }
 
     /** Returns the level required to write an entry that contains other entries. */
@@ -103,7 +112,7 @@ public final class FeatureLevels {
                         neededBy(decide.owner()),
                         neededBy(decide.operator()),
                         neededBy(decide.trace()));
-            case Command.Begin begin -> neededBy(begin.owner());
+            case Command.Begin begin -> begin.saga() ? SAGAS : neededBy(begin.owner());
             case Command.Retry retry -> neededBy(retry.operator());
             case Command.RecordAction record -> OWNERS;
             case Command.AbortIfExpired other -> FIRST;
@@ -121,6 +130,7 @@ public final class FeatureLevels {
             case Command.ForgetNode other -> FIRST;
             case Command.RaiseLevel other -> FIRST;
             case Command.Locking locking -> LOCKS;
+            case Command.WriteDocument write -> DOCUMENTS;
             case Command.AdvanceTime other -> FIRST;
         };
     }

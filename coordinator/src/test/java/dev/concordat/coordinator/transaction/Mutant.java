@@ -99,7 +99,8 @@ public enum Mutant implements StateMachineVariant {
                             next.table(),
                             next.directory(),
                             next.nodes(),
-                            next.locks()),
+                            next.locks(),
+                            next.documents()),
                     step.reply(),
                     step.effects());
         }
@@ -201,8 +202,7 @@ public enum Mutant implements StateMachineVariant {
                     && accepted.changed()
                     && accepted.transaction() instanceof Aborting aborting
                     && step.state().find(aborting.id()) != null) {
-                Branches reported =
-                        aborting.branches().map(b -> b.acknowledged(BranchState.ABORTED, aborting.decidedAt()));
+                Branches reported = aborting.branches().map(b -> b.acknowledged(Decision.ABORT, aborting.decidedAt()));
                 return new Transition(
                         with(step.state(), aborting.with(reported, aborting.timeline(), aborting.decidedAt())),
                         step.reply(),
@@ -220,6 +220,7 @@ public enum Mutant implements StateMachineVariant {
             TransactionTable without = new TransactionTable(
                     table.byId(),
                     table.unfinished(),
+                    table.activeSagas(),
                     TreePSet.empty(),
                     table.retained(),
                     table.presumedAborts(),
@@ -233,7 +234,8 @@ public enum Mutant implements StateMachineVariant {
                             without,
                             next.directory(),
                             next.nodes(),
-                            next.locks()),
+                            next.locks(),
+                            next.documents()),
                     step.reply(),
                     step.effects());
         }
@@ -244,7 +246,8 @@ public enum Mutant implements StateMachineVariant {
             return summarizing(
                     state,
                     super.apply(state, command, timestamp),
-                    outline -> new Outline(outline.name(), outline.owner(), outline.reason(), Branches.NONE));
+                    outline -> new Outline(
+                            outline.name(), outline.owner(), outline.reason(), Branches.NONE, outline.kind()));
         }
     },
     SUMMARIZES_ONE_REASON_AS_ANOTHER {
@@ -256,7 +259,11 @@ public enum Mutant implements StateMachineVariant {
                     outline -> outline.reason() == null
                             ? outline
                             : new Outline(
-                                    outline.name(), outline.owner(), AbortReason.PREPARE_TIMEOUT, outline.branches()));
+                                    outline.name(),
+                                    outline.owner(),
+                                    AbortReason.PREPARE_TIMEOUT,
+                                    outline.branches(),
+                                    outline.kind()));
         }
     },
     SUMMARIZES_WITHOUT_THE_OWNER {
@@ -265,7 +272,7 @@ public enum Mutant implements StateMachineVariant {
             return summarizing(
                     state,
                     super.apply(state, command, timestamp),
-                    outline -> new Outline(outline.name(), null, outline.reason(), outline.branches()));
+                    outline -> new Outline(outline.name(), null, outline.reason(), outline.branches(), outline.kind()));
         }
     },
     FORGETS_SUMMARIES_EARLY {
@@ -287,7 +294,8 @@ public enum Mutant implements StateMachineVariant {
                     restarted.table(),
                     restarted.directory(),
                     restarted.nodes(),
-                    restarted.locks());
+                    restarted.locks(),
+                    restarted.documents());
         }
     },
     RESTORES_WITHOUT_THE_LOST_TIME {
@@ -342,7 +350,8 @@ public enum Mutant implements StateMachineVariant {
                 without.table().put(transaction),
                 without.directory(),
                 without.nodes(),
-                without.locks());
+                without.locks(),
+                without.documents());
     }
 
     private static CoordinatorState without(CoordinatorState state, TransactionId id) {
@@ -353,7 +362,8 @@ public enum Mutant implements StateMachineVariant {
                 state.table().without(id),
                 state.directory(),
                 state.nodes(),
-                state.locks());
+                state.locks(),
+                state.documents());
     }
 
     /** Replaces the summaries that this step created with altered ones. */
@@ -370,6 +380,7 @@ public enum Mutant implements StateMachineVariant {
         TransactionTable broken = new TransactionTable(
                 table.byId(),
                 table.unfinished(),
+                table.activeSagas(),
                 table.deadlines(),
                 table.retained(),
                 table.presumedAborts(),

@@ -1,5 +1,6 @@
 package dev.concordat.participant;
 
+import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -16,9 +17,11 @@ record ExtraOptions(
         @Nullable Duration awaitCompletion,
         List<String> snapshot,
         @Nullable String idempotencyKey,
-        List<@Nullable Object> idempotencyArguments) {
+        List<@Nullable Object> idempotencyArguments,
+        boolean saga,
+        @Nullable TransactionId resume) {
 
-    private static final ExtraOptions DEFAULTS = new ExtraOptions(null, List.of(), null, List.of());
+    private static final ExtraOptions DEFAULTS = new ExtraOptions(null, List.of(), null, List.of(), false, null);
 
     ExtraOptions {
         idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));

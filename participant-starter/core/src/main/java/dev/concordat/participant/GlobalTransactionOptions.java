@@ -1,8 +1,10 @@
 package dev.concordat.participant;
 
+import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,16 @@ public record GlobalTransactionOptions(
         return ExtraOptions.of(noRollbackFor).idempotencyArguments();
     }
 
+    /** Returns whether the TCC branches are steps that an abort cancels last first. */
+    public boolean saga() {
+        return ExtraOptions.of(noRollbackFor).saga();
+    }
+
+    /** Returns the suspended saga in which the work runs, or null. */
+    public @Nullable TransactionId resume() {
+        return ExtraOptions.of(noRollbackFor).resume();
+    }
+
     /** Returns a copy with the given name. */
     public GlobalTransactionOptions withName(String newName) {
         return new GlobalTransactionOptions(
@@ -147,7 +159,8 @@ public record GlobalTransactionOptions(
             throw new IllegalArgumentException(
                     "awaitCompletion must not be negative; use 0s to return at the decision");
         }
-        return with(new ExtraOptions(newAwaitCompletion, snapshot(), idempotencyKey(), idempotencyArguments()));
+        return with(new ExtraOptions(
+                newAwaitCompletion, snapshot(), idempotencyKey(), idempotencyArguments(), saga(), resume()));
     }
 
     /** Returns a copy that reads the databases of these participants from one consistent snapshot. */
@@ -155,8 +168,8 @@ public record GlobalTransactionOptions(
         if (participants.length == 0) {
             throw new IllegalArgumentException("a snapshot needs the name of at least one participant");
         }
-        return with(
-                new ExtraOptions(awaitCompletion(), List.of(participants), idempotencyKey(), idempotencyArguments()));
+        return with(new ExtraOptions(
+                awaitCompletion(), List.of(participants), idempotencyKey(), idempotencyArguments(), saga(), resume()));
     }
 
     /**
@@ -171,7 +184,23 @@ public record GlobalTransactionOptions(
 
     /** Like {@link #withIdempotencyKey(String)}, and rejects a repeated call whose {@code arguments} differ. */
     public GlobalTransactionOptions withIdempotencyKey(String key, @Nullable Object... arguments) {
-        return with(new ExtraOptions(awaitCompletion(), snapshot(), requireValidKey(key), Arrays.asList(arguments)));
+        return with(new ExtraOptions(
+                awaitCompletion(), snapshot(), requireValidKey(key), Arrays.asList(arguments), saga(), resume()));
+    }
+
+    /** Returns a copy that begins a {@linkplain GlobalTransactional#saga() saga}. */
+    public GlobalTransactionOptions withSaga() {
+        return asSaga(resume());
+    }
+
+    /** Returns a copy that {@linkplain GlobalTransactional#resume() resumes} the suspended saga with this id. */
+    public GlobalTransactionOptions withResume(TransactionId id) {
+        return asSaga(Objects.requireNonNull(id, "the id of the saga to resume is null"));
+    }
+
+    private GlobalTransactionOptions asSaga(@Nullable TransactionId id) {
+        return with(
+                new ExtraOptions(awaitCompletion(), snapshot(), idempotencyKey(), idempotencyArguments(), true, id));
     }
 
     private GlobalTransactionOptions with(ExtraOptions extra) {

@@ -1,0 +1,33 @@
+package dev.concordat.participant.internal.context;
+
+import dev.concordat.protocol.BranchId;
+import java.util.List;
+
+/** The saga that a scope belongs to. */
+public interface SagaContext {
+
+    /** Enlists a step whose work is about to begin. Throws {@code BranchRefusedException} unless the coordinators confirm it. */
+    void enlistStep(BranchId step);
+
+    /** Makes the cancels wait for the rollback of a branch that holds locks. A failure makes the saga rollback-only. */
+    void guard(BranchId branch);
+
+    /** Makes the initiator leave the saga open when its method returns, instead of committing it. */
+    void requestSuspension();
+
+    boolean isSuspensionRequested();
+
+    /** Returns what the requests before a resumption have enlisted. */
+    EarlierBranches earlierBranches();
+
+    /**
+     * The branches of a resumed saga's earlier requests.
+     *
+     * @param listed the ids of those that a commit includes
+     * @param hasLeftOut whether failed calls have left others
+     */
+    record EarlierBranches(List<String> listed, boolean hasLeftOut) {
+
+        public static final EarlierBranches NONE = new EarlierBranches(List.of(), false);
+    }
+}
