@@ -37,7 +37,18 @@ public record BranchView(
             @Nullable Instant nextAttemptAt,
             @Nullable Instant acknowledgedAt,
             @Nullable String instance) {
-        this(branch, participant, vote, state, attempts, lastError, nextAttemptAt, acknowledgedAt, instance, null, null);
+        this(
+                branch,
+                participant,
+                vote,
+                state,
+                attempts,
+                lastError,
+                nextAttemptAt,
+                acknowledgedAt,
+                instance,
+                null,
+                null);
     }
 
     /** Creates a branch that any instance of its participant can handle. */

@@ -61,8 +61,27 @@ public record TransactionHeader(
     }
 
     /** Creates the header of a transaction that is not a saga. */
-    public TransactionHeader(TransactionId transaction, Duration timeLeft, BranchId branch, boolean redirectsReported, PrepareMode prepare, @Nullable String passedOnBy, boolean acceptsCompactBranches, @Nullable String cluster, boolean locked) {
-        this(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, false);
+    public TransactionHeader(
+            TransactionId transaction,
+            Duration timeLeft,
+            BranchId branch,
+            boolean redirectsReported,
+            PrepareMode prepare,
+            @Nullable String passedOnBy,
+            boolean acceptsCompactBranches,
+            @Nullable String cluster,
+            boolean locked) {
+        this(
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                cluster,
+                locked,
+                false);
     }
 
     /** Creates a header that names no cluster. */
@@ -105,7 +124,16 @@ public record TransactionHeader(
     /** Returns this header for a caller that sees redirects. */
     public TransactionHeader withRedirectsReported() {
         return new TransactionHeader(
-                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, saga);
+                transaction,
+                timeLeft,
+                branch,
+                true,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                cluster,
+                locked,
+                saga);
     }
 
     /** Returns this header for a caller that can parse the compact branch list. */
@@ -125,7 +153,8 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 owner,
-                locked, saga);
+                locked,
+                saga);
     }
 
     /** Returns this header for a transaction that does or does not hold locks. */
@@ -139,12 +168,23 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 cluster,
-                holdsLocks, saga);
+                holdsLocks,
+                saga);
     }
 
     /** Returns this header for a transaction that is or is not a saga. */
     public TransactionHeader withSaga(boolean isSaga) {
-        return new TransactionHeader(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, cluster, locked, isSaga);
+        return new TransactionHeader(
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                cluster,
+                locked,
+                isSaga);
     }
 
     /** Returns this header with the given prepare mode. */
@@ -158,7 +198,8 @@ public record TransactionHeader(
                 passedOnBy,
                 acceptsCompactBranches,
                 cluster,
-                locked, saga);
+                locked,
+                saga);
     }
 
     /** Returns this header as forwarded by the given instance, with the remaining timeout. */
@@ -172,7 +213,8 @@ public record TransactionHeader(
                 instance,
                 acceptsCompactBranches,
                 cluster,
-                locked, saga);
+                locked,
+                saga);
     }
 
     /** The field value. */
@@ -185,7 +227,7 @@ public record TransactionHeader(
                 + (passedOnBy == null ? "" : ";" + PASSED_ON + "=" + StructuredField.quote(passedOnBy))
                 + (acceptsCompactBranches ? ";" + BRANCHES + "=" + COMPACT : "")
                 + ClusterParameter.format(cluster) + (locked ? ";" + LOCKS + "=" + HELD : "")
- + (saga ? ";" + STEPS + "=" + ENLIST : "");
+                + (saga ? ";" + STEPS + "=" + ENLIST : "");
     }
 
     /**
@@ -219,7 +261,7 @@ public record TransactionHeader(
                 isText(parameters.get(BRANCHES), COMPACT),
                 ClusterParameter.parse(parameters),
                 isText(parameters.get(LOCKS), HELD),
- sagaTimeout != null || isText(parameters.get(STEPS), ENLIST));
+                sagaTimeout != null || isText(parameters.get(STEPS), ENLIST));
     }
 
     /** Whether a parameter has the expected value, as a token or as a string. */

@@ -33,8 +33,35 @@ public record TransactionView(
         @Nullable Boolean saga) {
 
     /** Creates the view of a transaction that is not a saga. */
-    public TransactionView(String transaction, @Nullable String name, String status, @Nullable String decision, @Nullable String reason, Instant createdAt, @Nullable Instant deadline, @Nullable Instant decidedAt, @Nullable Instant completedAt, List<BranchView> branches, List<TimelineEvent> timeline, @Nullable Boolean summary, @Nullable String trace) {
-        this(transaction, name, status, decision, reason, createdAt, deadline, decidedAt, completedAt, branches, timeline, summary, trace, null);
+    public TransactionView(
+            String transaction,
+            @Nullable String name,
+            String status,
+            @Nullable String decision,
+            @Nullable String reason,
+            Instant createdAt,
+            @Nullable Instant deadline,
+            @Nullable Instant decidedAt,
+            @Nullable Instant completedAt,
+            List<BranchView> branches,
+            List<TimelineEvent> timeline,
+            @Nullable Boolean summary,
+            @Nullable String trace) {
+        this(
+                transaction,
+                name,
+                status,
+                decision,
+                reason,
+                createdAt,
+                deadline,
+                decidedAt,
+                completedAt,
+                branches,
+                timeline,
+                summary,
+                trace,
+                null);
     }
 
     /** Creates the view of a transaction without a trace. */
