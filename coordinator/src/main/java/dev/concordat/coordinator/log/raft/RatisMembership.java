@@ -260,9 +260,11 @@ final class RatisMembership implements ClusterMembership {
         }
 
         private @Nullable MembershipChange tryTransfer(RaftAdminClient admin, RaftPeer leader, String to) {
+                        // A transfer that times out can still complete.
+            changed = true;
             try {
                 admin.transferLeadership(leader, to, TRANSFER_TIMEOUT);
-                changed = true;
+
             } catch (IOException timedOut) {
                 lastStatus = to + " did not take over from " + leader.getId() + " in time; nothing is lost";
             }
