@@ -51,7 +51,8 @@ class AbortReasonDocumentationTest {
             "transaction-committed",
             "transfer-encoding",
             "unknown-cluster",
-            "url-not-allowed");
+            "url-not-allowed",
+            "warm-up");
 
     @Test
     void contractListsEveryReasonOfTheCoordinator() throws IOException {
