@@ -106,7 +106,7 @@ class SeveralDatabasesIT {
         } finally {
             binding.close();
         }
-        return registry.report().branches().stream()
+        return registry.sealAndReport().branches().stream()
                 .map(entry -> entry.branch().value())
                 .toList();
     }
@@ -243,7 +243,7 @@ class SeveralDatabasesIT {
                     .hasMessageContaining(unknown.name())
                     .hasMessageContaining("Declare its DataSource as a bean")
                     .hasMessageContaining("excluded-data-sources");
-            assertThat(registry.rollbackOnly()).isPresent();
+            assertThat(registry.rollbackCause()).isPresent();
             assertThat(query(unknown, "select text from note")).isEmpty();
         } finally {
             tenants.selectDynamic(null);

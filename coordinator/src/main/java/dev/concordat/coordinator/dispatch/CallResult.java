@@ -10,9 +10,9 @@ public sealed interface CallResult {
     /** Returns why the call got no response, or null if the participant sent any response at all. */
     default @Nullable String unreachableReason() {
         return switch (this) {
-            case Answered answered -> null;
+            case Responded responded -> null;
             case Unusable unusable -> null;
-            case NoAnswer noResponse -> noResponse.reason();
+            case NoResponse noResponse -> noResponse.reason();
             case NotReached notReached -> notReached.reason();
             case NotCalled notCalled -> notCalled.reason();
         };
@@ -22,8 +22,8 @@ public sealed interface CallResult {
      * A well-formed response. Its content is unchecked: it may have unrequested, duplicate or missing branches, and
      * unknown result values.
      */
-    record Answered(List<BranchResult> results) implements CallResult {
-        public Answered {
+    record Responded(List<BranchResult> results) implements CallResult {
+        public Responded {
             results = List.copyOf(results);
         }
     }
@@ -32,7 +32,7 @@ public sealed interface CallResult {
     record Unusable(String reason) implements CallResult {}
 
     /** The request may have arrived, but the response timed out or the connection broke. */
-    record NoAnswer(String reason) implements CallResult {}
+    record NoResponse(String reason) implements CallResult {}
 
     /** The request did not arrive: there was no address or no connection. */
     record NotReached(String reason) implements CallResult {}

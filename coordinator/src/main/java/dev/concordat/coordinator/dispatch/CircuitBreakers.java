@@ -72,9 +72,9 @@ final class CircuitBreakers {
     /** Records the result of a delivery. */
     void recordResult(CallTarget callTarget, CallResult result) {
         switch (result) {
-            case CallResult.Answered answered -> recordSuccess(callTarget);
+            case CallResult.Responded responded -> recordSuccess(callTarget);
             case CallResult.Unusable unusable -> recordSuccess(callTarget);
-            case CallResult.NoAnswer noResponse -> recordFailure(callTarget);
+            case CallResult.NoResponse noResponse -> recordFailure(callTarget);
             case CallResult.NotReached notReached -> recordFailure(callTarget);
             case CallResult.NotCalled notCalled -> release(callTarget);
         }

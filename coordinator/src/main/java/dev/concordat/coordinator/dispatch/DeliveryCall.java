@@ -12,10 +12,10 @@ import java.util.TreeMap;
  * A call to a participant that is due now. It is built only from deliveries, which exist only for applied decisions
  * (R1).
  *
- * @param baseUrl the address to call
+ * @param address the address to call
  * @param deliveries at least one, all with the same decision
  */
-record DeliveryCall(CallTarget target, String baseUrl, List<Delivery> deliveries) {
+record DeliveryCall(CallTarget target, String address, List<Delivery> deliveries) {
 
     DeliveryCall {
         deliveries = List.copyOf(deliveries);
@@ -33,8 +33,8 @@ record DeliveryCall(CallTarget target, String baseUrl, List<Delivery> deliveries
     }
 
     /** Converts this call to the gateway's input. */
-    Callback toCallback(Duration timeout) {
-        return new Callback(baseUrl, null, verb(), branches(), traces(), timeout);
+    ParticipantCall toParticipantCall(Duration timeout) {
+        return new ParticipantCall(address, null, verb(), branches(), traces(), timeout);
     }
 
     private Map<TransactionId, TraceParent> traces() {

@@ -213,12 +213,12 @@ final class DeliveryPlan {
         }
         TargetQueue queue = queues.get(deliveryCall.target());
         if (queue != null) {
-            boolean reached = result instanceof CallResult.Answered || result instanceof CallResult.Unusable;
+            boolean reached = result instanceof CallResult.Responded || result instanceof CallResult.Unusable;
             if (reached) {
-                queue.instanceSelector.recordSuccess(deliveryCall.baseUrl());
+                queue.instanceSelector.recordSuccess(deliveryCall.address());
                 queue.onReachable(now);
             } else if (called) {
-                queue.instanceSelector.recordFailure(deliveryCall.baseUrl(), now);
+                queue.instanceSelector.recordFailure(deliveryCall.address(), now);
                 skipInstance(deliveryCall, now);
             }
             queue.onCallCompleted();
@@ -233,7 +233,7 @@ final class DeliveryPlan {
                 ? null
                 : queues.get(deliveryCall.target().anyInstance());
         if (anyInstanceQueue != null) {
-            anyInstanceQueue.instanceSelector.recordFailure(deliveryCall.baseUrl(), now);
+            anyInstanceQueue.instanceSelector.recordFailure(deliveryCall.address(), now);
         }
     }
 

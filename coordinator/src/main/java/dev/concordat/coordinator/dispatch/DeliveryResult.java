@@ -28,15 +28,16 @@ sealed interface DeliveryResult {
     static Map<BranchKey, DeliveryResult> of(DeliveryCall deliveryCall, CallResult result) {
         Map<BranchKey, DeliveryResult> responses = new HashMap<>();
         switch (result) {
-            case CallResult.Answered answered -> {
-                Map<BranchKey, BranchResult> results = ResultIndex.of(deliveryCall.branches(), answered.results());
+            case CallResult.Responded responded -> {
+                Map<BranchKey, BranchResult> results = ResultIndex.of(deliveryCall.branches(), responded.results());
                 for (Delivery delivery : deliveryCall.deliveries()) {
                     BranchKey key = DeliveryCall.key(delivery);
                     responses.put(key, read(deliveryCall.verb(), delivery.step(), results.get(key)));
                 }
             }
             case CallResult.Unusable unusable -> fill(deliveryCall, responses, new Failed(unusable.reason(), false));
-            case CallResult.NoAnswer noResponse -> fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
+            case CallResult.NoResponse noResponse ->
+                fill(deliveryCall, responses, new Failed(noResponse.reason(), true));
             case CallResult.NotReached notReached ->
                 fill(deliveryCall, responses, new Failed(notReached.reason(), true));
             case CallResult.NotCalled notCalled -> fill(deliveryCall, responses, new Failed(notCalled.reason(), false));

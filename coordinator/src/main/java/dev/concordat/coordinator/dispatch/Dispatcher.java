@@ -43,14 +43,14 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private final Supplier<DeliveryPlan> planFactory;
     private final Gateway gateway;
     private final Proposer proposer;
-    private final BooleanSupplier isAwaited;
+    private final BooleanSupplier hasCompletionWaiters;
     private final DeliveryWatch watch;
     private final DelayedDeliveries delayed;
     private final InstantSource clock;
     private final Duration callTimeout;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(MAX_EVENTS);
     private final Set<Thread> calls = ConcurrentHashMap.newKeySet();
-    private volatile CoordinatorState latest = CoordinatorState.empty();
+    private volatile CoordinatorState latestState = CoordinatorState.empty();
     private volatile Term term = new Term(false);
     private volatile boolean missedEvents;
     private volatile boolean closed;
@@ -64,7 +64,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     /**
      * Creates a dispatcher.
      *
-     * @param isAwaited whether a request is waiting for acknowledgements to reach the log
+     * @param hasCompletionWaiters whether a request is waiting for acknowledgements to reach the log
      * @param watch notified of each watched commit that all branches have executed
      * @param callTimeout the timeout of one call, excluding the time to connect
      */
@@ -72,12 +72,12 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
             Supplier<DeliveryPlan> planFactory,
             Gateway gateway,
             Proposer proposer,
-            BooleanSupplier isAwaited,
+            BooleanSupplier hasCompletionWaiters,
             DeliveryWatch watch,
             DelayedDeliveries delayed,
             InstantSource clock,
             Duration callTimeout) {
-        this.isAwaited = isAwaited;
+        this.hasCompletionWaiters = hasCompletionWaiters;
         this.watch = watch;
         this.delayed = delayed;
         this.planFactory = planFactory;
@@ -115,7 +115,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     @Override
     public void onApplied(List<Effect> effects, CoordinatorState after) {
-        latest = after;
+        latestState = after;
         List<Effect> due = term.isLeader ? delayed.hold(effects, after, clock.millis()) : List.of();
         if (!due.isEmpty()) {
             offer(new Event.Applied(due));
@@ -124,7 +124,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     @Override
     public void onLeaderReady(CoordinatorState state) {
-        latest = state;
+        latestState = state;
         term = new Term(true);
         offer(new Event.WakeUp());
     }
@@ -166,9 +166,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         current.onApplied(delayed.takeDue(clock.millis()), clock.millis());
         if (missedEvents) {
             missedEvents = false;
-            current.reload(latest, clock.millis());
+            current.reload(latestState, clock.millis());
         }
-        DeliveryPlan.Work work = current.next(clock.millis(), latest);
+        DeliveryPlan.Work work = current.next(clock.millis(), latestState);
         work.reports().forEach(report -> submit(plannedTerm, report));
         work.calls().forEach(deliveryCall -> startCall(plannedTerm, deliveryCall));
     }
@@ -181,9 +181,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         plannedTerm = currentTerm;
         cancelDeliveries();
         if (currentTerm.isLeader) {
-            deliveries = new DeliveryTerm(planFactory.get(), latest, clock.millis());
+            deliveries = new DeliveryTerm(planFactory.get(), latestState, clock.millis());
             log.atInfo()
-                    .addKeyValue("unfinished", latest.table().unfinished().size())
+                    .addKeyValue("unfinished", latestState.table().unfinished().size())
                     .log("Delivery starts");
         }
     }
@@ -218,7 +218,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     /** Releases the requests that were waiting only for this call's results, so that they need not wait for the log. */
     private void notifyWaiters(DeliveryTerm current, DeliveryCall deliveryCall) {
-        CoordinatorState state = latest;
+        CoordinatorState state = latestState;
         for (Delivery delivery : deliveryCall.deliveries()) {
             // The caller of a transaction with locks waits for the log, so that its next request finds them released.
             if (watch.isWatched(delivery.transaction())
@@ -232,10 +232,10 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     private void submit(Term originTerm, DeliveryPlan.Report report) {
         boolean unblocksWork = report.command() instanceof Command.Acknowledge acknowledge
-                && (latest.locks().isHolder(acknowledge.id()) || blocksStep(acknowledge));
-        CompletableFuture<Reply> recorded = unblocksWork || isAwaited.getAsBoolean()
+                && (latestState.locks().isHolder(acknowledge.id()) || blocksStep(acknowledge));
+        CompletableFuture<Reply> recorded = unblocksWork || hasCompletionWaiters.getAsBoolean()
                 ? proposer.submit(report.command())
-                : proposer.submitBatched(report.command());
+                : proposer.submitWithLinger(report.command());
         var unused = recorded.whenComplete((reply, failure) -> {
             if (report.awaited() != null) {
                 offer(new Event.Submitted(originTerm, report.awaited(), failure == null ? reply : null));
@@ -245,17 +245,17 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
 
     /** Whether a step waits for this acknowledgement, which then must not wait for a batch. */
     private boolean blocksStep(Command.Acknowledge acknowledge) {
-        return latest.table().find(acknowledge.id()) instanceof Undelivered open
+        return latestState.table().find(acknowledge.id()) instanceof Undelivered open
                 && open.isSaga()
                 && open.branches().all().stream().anyMatch(branch -> open.blockerOf(branch) != null);
     }
 
     private void startCall(Term originTerm, DeliveryCall deliveryCall) {
-        Thread caller = Thread.ofVirtual().name("deliver").unstarted(() -> {
+        Thread thread = Thread.ofVirtual().name("deliver").unstarted(() -> {
             CallResult result = new CallResult.NotReached("this node does not lead any more");
             try {
                 if (term == originTerm && !closed) {
-                    result = gateway.post(deliveryCall.toCallback(callTimeout));
+                    result = gateway.post(deliveryCall.toParticipantCall(callTimeout));
                 }
             } catch (RuntimeException | Error e) {
                 result = new CallResult.NotCalled("the call failed unexpectedly: " + e);
@@ -265,8 +265,8 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
                 enqueueResult(new Event.CallCompleted(originTerm, deliveryCall, result));
             }
         });
-        calls.add(caller);
-        caller.start();
+        calls.add(thread);
+        thread.start();
     }
 
     /**

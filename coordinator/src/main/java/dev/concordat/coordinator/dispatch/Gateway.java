@@ -13,5 +13,5 @@ public interface Gateway {
      * Sends the branches and reads the results. The address is checked against the allow-list again, here and when
      * connecting.
      */
-    CallResult post(Callback callback);
+    CallResult post(ParticipantCall participantCall);
 }

@@ -128,7 +128,7 @@ final class PrepareRound implements VotingRound {
     private List<VoteEvent.Voted> post(VotePlan plan, Map<TransactionId, TraceParent> traces, VotePlan.Step.Post post) {
         CallResult result;
         try {
-            result = gateway.post(new Callback(
+            result = gateway.post(new ParticipantCall(
                     post.baseUrl(), post.instance(), Verb.PREPARE, post.branches(), traces, post.callTimeout()));
         } catch (RuntimeException | Error e) {
             plan.onCallError();

@@ -59,8 +59,8 @@ final class TargetQueue {
         if (wakeAt(now) > now) {
             return new DueWork(null, List.of(), obsolete);
         }
-        String baseUrl = instanceSelector.next(state, now);
-        if (baseUrl == null) {
+        String address = instanceSelector.next(state, now);
+        if (address == null) {
             blockedUntil = now + RECHECK_MILLIS;
             return new DueWork(null, takeDue(now), obsolete);
         }
@@ -74,7 +74,7 @@ final class TargetQueue {
             return new DueWork(null, List.of(), obsolete);
         }
         callsInFlight++;
-        return new DueWork(new DeliveryCall(callTarget, baseUrl, batch), List.of(), obsolete);
+        return new DueWork(new DeliveryCall(callTarget, address, batch), List.of(), obsolete);
     }
 
     /** Returns when {@link #next} may have work, not considering calls that end earlier. */

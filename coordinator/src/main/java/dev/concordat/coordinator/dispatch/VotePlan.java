@@ -161,12 +161,12 @@ final class VotePlan {
             Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
         updateReachability(post.baseUrl(), result, now);
         List<VoteEvent.Voted> voted = List.of();
-        if (result instanceof CallResult.Answered answered) {
-            voted = collectVotes(answered);
+        if (result instanceof CallResult.Responded responded) {
+            voted = collectVotes(responded);
         } else if (result instanceof CallResult.NotReached notReached) {
             recordUnreachable(notReached.reason(), nanos);
         }
-        scheduleBackOff(!(result instanceof CallResult.Answered), state, nanos);
+        scheduleBackOff(!(result instanceof CallResult.Responded), state, nanos);
         return voted;
     }
 
@@ -176,7 +176,7 @@ final class VotePlan {
      */
     private void updateReachability(String baseUrl, CallResult result, long now) {
         switch (result) {
-            case CallResult.Answered answered -> {
+            case CallResult.Responded responded -> {
                 circuitBreakers.recordSuccess(callTarget);
                 instanceSelector.recordSuccess(baseUrl);
                 unreachableSince = null;
@@ -185,7 +185,7 @@ final class VotePlan {
                 circuitBreakers.release(callTarget);
                 unreachableSince = null;
             }
-            case CallResult.NoAnswer noResponse -> {
+            case CallResult.NoResponse noResponse -> {
                 circuitBreakers.release(callTarget);
                 instanceSelector.recordFailure(baseUrl, now);
                 unreachableSince = null;
@@ -208,12 +208,12 @@ final class VotePlan {
         }
     }
 
-    private List<VoteEvent.Voted> collectVotes(CallResult.Answered answered) {
+    private List<VoteEvent.Voted> collectVotes(CallResult.Responded responded) {
         List<BranchKey> keys =
                 awaitingVote.stream().map(branch -> new BranchKey(id, branch)).toList();
         List<VoteEvent.Voted> voted = new ArrayList<>();
         for (Map.Entry<BranchKey, BranchResult> entry :
-                ResultIndex.of(keys, answered.results()).entrySet()) {
+                ResultIndex.of(keys, responded.results()).entrySet()) {
             Vote vote = vote(entry.getValue());
             if (vote != null) {
                 BranchId branch = entry.getKey().branch();

@@ -47,7 +47,7 @@ public final class Replica {
     private final List<LogObserver> observers;
     private final AtomicLong sequences = new AtomicLong();
     private final AtomicLong commands = new AtomicLong();
-    private final ConcurrentMap<Long, PendingAppend> waiting = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, PendingAppend> pendingAppends = new ConcurrentHashMap<>();
     private volatile AppliedState appliedState = new AppliedState(NO_INDEX, CoordinatorState.empty());
 
     /**
@@ -73,7 +73,7 @@ public final class Replica {
     /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #unregisterAppend} abandons it. */
     public PendingAppend registerAppend() {
         PendingAppend pending = new PendingAppend(sequences.incrementAndGet(), new CompletableFuture<>());
-        waiting.put(pending.sequence(), pending);
+        pendingAppends.put(pending.sequence(), pending);
         return pending;
     }
 
@@ -88,7 +88,7 @@ public final class Replica {
     }
 
     public void unregisterAppend(PendingAppend pending) {
-        waiting.remove(pending.sequence());
+        pendingAppends.remove(pending.sequence());
     }
 
     /**
@@ -148,7 +148,7 @@ public final class Replica {
         if (entry.incarnation() != incarnation || !entry.origin().equals(node)) {
             return;
         }
-        @Nullable PendingAppend pending = waiting.remove(entry.sequence());
+        @Nullable PendingAppend pending = pendingAppends.remove(entry.sequence());
         if (pending != null) {
             pending.replies().complete(List.copyOf(replies));
         }

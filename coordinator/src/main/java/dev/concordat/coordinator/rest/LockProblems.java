@@ -84,6 +84,6 @@ final class LockProblems {
                 ? Problem.TRANSACTION_DECIDED
                         .because("The decision is to commit, so no lock can be added: use a new transaction.")
                         .withTransaction(transaction.id())
-                : TransactionController.aborted(transaction, reason);
+                : TransactionController.abortedProblem(transaction, reason);
     }
 }

@@ -93,7 +93,7 @@ final class ParticipantController {
                         leased.instance(),
                         cluster,
                         coordinator.applied().table().lostUntil(),
-                        coordinator.leader());
+                        coordinator.leaderUrl());
             case Reply.Rejected rejected -> throw Rejections.problem(rejected.rejection());
             case Reply.Accepted other -> throw Rejections.unexpected(other);
             case Reply.InquiryOutcome other -> throw Rejections.unexpected(other);

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.runtime.CommitOrder;
+import dev.concordat.coordinator.runtime.CommitSpec;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
@@ -58,8 +58,8 @@ final class TransactionController {
     private final Identifiers identifiers;
     private final BranchRequestConverter branchConverter;
     private final AwaitLimit awaitLimit;
-    private final DeliveryWatch deliveries;
-    private final DelayedDeliveries delayed;
+    private final DeliveryWatch deliveryWatch;
+    private final DelayedDeliveries delayedDeliveries;
     private final ViewMapper viewMapper;
 
     TransactionController(
@@ -67,12 +67,12 @@ final class TransactionController {
             Identifiers identifiers,
             BranchRequestConverter branchConverter,
             AwaitLimit awaitLimit,
-            DeliveryWatch deliveries,
-            DelayedDeliveries delayed,
+            DeliveryWatch deliveryWatch,
+            DelayedDeliveries delayedDeliveries,
             ViewMapper viewMapper) {
         this.coordinator = coordinator;
-        this.deliveries = deliveries;
-        this.delayed = delayed;
+        this.deliveryWatch = deliveryWatch;
+        this.delayedDeliveries = delayedDeliveries;
         this.identifiers = identifiers;
         this.branchConverter = branchConverter;
         this.awaitLimit = awaitLimit;
@@ -149,17 +149,17 @@ final class TransactionController {
         // wait in the body.
         boolean awaitsDelivery = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = awaitsDelivery || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
-        CommitOrder order = new CommitOrder(
+        CommitSpec commitSpec = new CommitSpec(
                 transaction, branchConverter.convert(request.branches()), effectiveTimeout(request.timeout()), await);
         String finisher = http.getHeader(FinishesHeader.NAME);
         if (awaitsDelivery || !await.isZero()) {
-            delayed.release(transaction);
+            delayedDeliveries.release(transaction);
         } else if (finisher != null) {
-            delayed.announce(transaction, finisher);
+            delayedDeliveries.announce(transaction, finisher);
         }
         PendingCall<Reply> pending = awaitsDelivery
-                ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, requester))
-                : coordinator.beginCommit(order, requester);
+                ? deliveryWatch.watch(transaction, () -> coordinator.beginCommit(commitSpec, requester))
+                : coordinator.beginCommit(commitSpec, requester);
         Function<GlobalTransaction, Object> view = MinimalView.isPreferred(http) ? MinimalView::of : viewMapper::of;
         return pending.map(reply -> view.apply(committedOrThrow(reply)));
     }
@@ -173,14 +173,14 @@ final class TransactionController {
         GlobalTransaction decided = Rejections.transactionOrThrow(reply);
         AbortReason reason = ViewMapper.reasonOf(decided);
         if (reason != null) {
-            throw aborted(decided, reason);
+            throw abortedProblem(decided, reason);
         }
         return decided;
     }
 
-    static ProblemException aborted(GlobalTransaction decided, AbortReason reason) {
+    static ProblemException abortedProblem(GlobalTransaction decided, AbortReason reason) {
         return Problem.TRANSACTION_ABORTED
-                .because(advice(decided, reason))
+                .because(abortMessage(decided, reason))
                 .withTransaction(decided.id())
                 .withReason(reason);
     }
@@ -208,7 +208,7 @@ final class TransactionController {
         return requested.compareTo(max) > 0 ? max : requested;
     }
 
-    private static String advice(GlobalTransaction aborted, AbortReason reason) {
+    private static String abortMessage(GlobalTransaction aborted, AbortReason reason) {
         String consequence = "none of its work will take effect; do the work again in a new transaction.";
         return switch (reason) {
             case VOTE_REFUSED -> "A participant refused: " + consequence;

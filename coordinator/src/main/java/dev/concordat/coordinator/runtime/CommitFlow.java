@@ -18,11 +18,11 @@ final class CommitFlow {
     }
 
     /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
-    PendingCall<Reply> begin(CommitOrder order) {
-        CommitPlan plan = new CommitPlan(order, System.nanoTime());
+    PendingCall<Reply> begin(CommitSpec commitSpec) {
+        CommitPlan plan = new CommitPlan(commitSpec, System.nanoTime());
         CommitPlan.Step firstStep = plan.start();
         return new PendingDecision(
-                order,
+                commitSpec,
                 plan,
                 firstStep,
                 firstStep instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
@@ -30,18 +30,18 @@ final class CommitFlow {
 
     private final class PendingDecision implements PendingCall<Reply> {
 
-        private final CommitOrder order;
+        private final CommitSpec commitSpec;
         private final CommitPlan plan;
         private CommitPlan.Step nextStep;
         /** The pending entry of the next step, until its reply is consumed. */
         private @Nullable PendingCall<Reply> pendingEntry;
 
         private PendingDecision(
-                CommitOrder order,
+                CommitSpec commitSpec,
                 CommitPlan plan,
                 CommitPlan.Step nextStep,
                 @Nullable PendingCall<Reply> pendingEntry) {
-            this.order = order;
+            this.commitSpec = commitSpec;
             this.plan = plan;
             this.nextStep = nextStep;
             this.pendingEntry = pendingEntry;
@@ -86,10 +86,10 @@ final class CommitFlow {
 
         private RoundResult runVotingRound(CommitPlan.Step.RequestVotes request) {
             return voting.requestVotes(
-                    order.id(),
+                    commitSpec.id(),
                     request.branches(),
                     plan.votingTimeout(log.applied(), clock.millis(), System.nanoTime()),
-                    order.trace());
+                    commitSpec.trace());
         }
     }
 }

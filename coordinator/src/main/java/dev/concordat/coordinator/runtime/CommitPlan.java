@@ -53,7 +53,7 @@ final class CommitPlan {
         ABORTING_LAST
     }
 
-    private final CommitOrder order;
+    private final CommitSpec commitSpec;
     private final long votingDeadline;
     private Stage stage = Stage.PROPOSING;
     private Command.DecideCommit proposal;
@@ -68,10 +68,10 @@ final class CommitPlan {
      *
      * @param nanos the current time of a monotonic clock
      */
-    CommitPlan(CommitOrder order, long nanos) {
-        this.order = order;
-        this.votingDeadline = nanos + order.votingTimeout().toNanos();
-        this.proposal = order.toCommand(order.branches());
+    CommitPlan(CommitSpec commitSpec, long nanos) {
+        this.commitSpec = commitSpec;
+        this.votingDeadline = nanos + commitSpec.votingTimeout().toNanos();
+        this.proposal = commitSpec.toCommand(commitSpec.branches());
     }
 
     Step start() {
@@ -133,7 +133,7 @@ final class CommitPlan {
     }
 
     private boolean isUnknownAndReadOnly(CoordinatorState state, Reply dryRunReply) {
-        return state.table().find(order.id()) == null
+        return state.table().find(commitSpec.id()) == null
                 && dryRunReply instanceof Reply.Accepted accepted
                 && accepted.transaction() instanceof Committed;
     }
@@ -145,7 +145,7 @@ final class CommitPlan {
         if (votesCollected && isConflict(reply)) {
             // A concurrent round of this transaction decided with other votes. Use the caller's original list.
             stage = Stage.PROPOSING_LAST;
-            return propose(order.toCommand(order.branches()));
+            return propose(commitSpec.toCommand(commitSpec.branches()));
         }
         if (reply instanceof Reply.Rejected rejected
                 && rejected.rejection() instanceof Rejection.VotesMissing votesMissing) {
@@ -163,7 +163,7 @@ final class CommitPlan {
     Duration votingTimeout(CoordinatorState applied, long wallMillis, long nanos) {
         Duration timeout = Duration.ofNanos(votingDeadline - nanos);
         limitedByDeadline = false;
-        if (applied.table().find(order.id()) instanceof Active active) {
+        if (applied.table().find(commitSpec.id()) instanceof Active active) {
             Duration toDeadline = Duration.ofMillis(active.deadline().millis() - wallMillis);
             limitedByDeadline = toDeadline.compareTo(timeout) < 0;
             timeout = limitedByDeadline ? toDeadline : timeout;
@@ -180,12 +180,18 @@ final class CommitPlan {
             return new Step.Apply(abortCommand(failure, specs));
         }
         votesCollected = true;
-        return propose(order.toCommand(specs));
+        return propose(commitSpec.toCommand(specs));
     }
 
     private Command abortCommand(RoundResult.Failed failure, List<BranchSpec> specs) {
         return new Command.DecideAbort(
-                order.id(), reason(failure), failure.detail(), specs, order.owner(), order.operator(), order.trace());
+                commitSpec.id(),
+                reason(failure),
+                failure.detail(),
+                specs,
+                commitSpec.owner(),
+                commitSpec.operator(),
+                commitSpec.trace());
     }
 
     private AbortReason reason(RoundResult.Failed failure) {
@@ -201,7 +207,7 @@ final class CommitPlan {
             throw new IllegalStateException("an abort follows a round that failed");
         }
         stage = Stage.ABORTING_LAST;
-        return new Step.Apply(abortCommand(failure, order.branches()));
+        return new Step.Apply(abortCommand(failure, commitSpec.branches()));
     }
 
     private static Step onAbortReply(Reply reply) {

@@ -117,13 +117,13 @@ public final class Coordinator {
     }
 
     /**
-     * Decides the transaction, requesting any missing votes, and waits for a commit to complete if the order says so.
+     * Decides the transaction, requesting any missing votes, and waits for a commit to complete if the request asks for it.
      *
      * @return {@link Reply.Accepted} with the decision, commit or abort, or a rejection
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
-    public Reply commit(CommitOrder order, Requester requester) {
-        return beginCommit(order, requester).await();
+    public Reply commit(CommitSpec commitSpec, Requester requester) {
+        return beginCommit(commitSpec, requester).await();
     }
 
     /**
@@ -132,30 +132,32 @@ public final class Coordinator {
      * @throws RuntimeException like {@link #commit}, if the commit cannot even start. Later failures are thrown when
      *     the pending call is ended
      */
-    public PendingCall<Reply> beginCommit(CommitOrder order, Requester requester) {
-        requireLevelFor(order.branches());
-        transactionAdmission.admit(order.id(), log.applied());
+    public PendingCall<Reply> beginCommit(CommitSpec commitSpec, Requester requester) {
+        requireLevelFor(commitSpec.branches());
+        transactionAdmission.admit(commitSpec.id(), log.applied());
         // A node that has just started must query the cluster before it may write the caller's name.
         boolean ownerWritable = ownerStamping.isWritableWithoutBlocking(requester.principal());
         return new CommitCall(
-                order,
+                commitSpec,
                 requester,
-                ownerWritable ? commitFlow.begin(stampedOrder(order, requester.principal(), null, requester)) : null);
+                ownerWritable
+                        ? commitFlow.begin(stampedSpec(commitSpec, requester.principal(), null, requester))
+                        : null);
     }
 
-    private CommitOrder stampedOrder(
-            CommitOrder order, @Nullable String owner, @Nullable String operator, Requester requester) {
-        return order.withCaller(owner, operator, traceIfSupported(requester.trace()));
+    private CommitSpec stampedSpec(
+            CommitSpec commitSpec, @Nullable String owner, @Nullable String operator, Requester requester) {
+        return commitSpec.withCaller(owner, operator, traceIfSupported(requester.trace()));
     }
 
     private final class CommitCall implements PendingCall<Reply> {
 
-        private final CommitOrder order;
+        private final CommitSpec commitSpec;
         private final Requester requester;
         private final @Nullable PendingCall<Reply> callAsOwner;
 
-        private CommitCall(CommitOrder order, Requester requester, @Nullable PendingCall<Reply> callAsOwner) {
-            this.order = order;
+        private CommitCall(CommitSpec commitSpec, Requester requester, @Nullable PendingCall<Reply> callAsOwner) {
+            this.commitSpec = commitSpec;
             this.requester = requester;
             this.callAsOwner = callAsOwner;
         }
@@ -164,7 +166,7 @@ public final class Coordinator {
         public @Nullable Reply awaitFirstEntry() {
             Reply reply = callAsOwner == null ? null : callAsOwner.awaitFirstEntry();
             boolean isComplete = reply != null
-                    && order.awaitCompletion().isZero()
+                    && commitSpec.awaitCompletion().isZero()
                     && !OwnerStamping.needsOperatorRetry(reply, requester);
             return isComplete ? reply : null;
         }
@@ -172,26 +174,26 @@ public final class Coordinator {
         @Override
         public Reply await() {
             OwnerStamping.StampedCall blockingCommit = (owner, operator) -> commitFlow
-                    .begin(stampedOrder(order, owner, operator, requester))
+                    .begin(stampedSpec(commitSpec, owner, operator, requester))
                     .await();
             return awaitCompletion(
-                    order,
+                    commitSpec,
                     callAsOwner == null
                             ? ownerStamping.execute(requester, blockingCommit)
                             : ownerStamping.retryAsOperatorIfNeeded(callAsOwner.await(), requester, blockingCommit));
         }
     }
 
-    private Reply awaitCompletion(CommitOrder order, Reply reply) {
+    private Reply awaitCompletion(CommitSpec commitSpec, Reply reply) {
         // An abort returns as soon as it is decided, because the caller has nothing to wait for.
-        if (!order.awaitCompletion().isZero()
+        if (!commitSpec.awaitCompletion().isZero()
                 && reply instanceof Reply.Accepted accepted
                 && accepted.transaction() instanceof Decided decided
                 && decided.decision() == Decision.COMMIT) {
             return new Reply.Accepted(
                     transactionAdmission
                             .limiter()
-                            .runWithoutPermits(() -> completions.await(decided, order.awaitCompletion())),
+                            .runWithoutPermits(() -> completions.await(decided, commitSpec.awaitCompletion())),
                     accepted.changed());
         }
         return reply;
@@ -329,13 +331,13 @@ public final class Coordinator {
     }
 
     /** Returns the URL of the leader as currently known to this node, or null if it is unknown. */
-    public @Nullable String leader() {
-        return log.leader();
+    public @Nullable String leaderUrl() {
+        return log.leaderUrl();
     }
 
     /** Returns the URL of the leader if that is another node, or null if it is this node or unknown. */
-    public @Nullable String otherLeader() {
-        return log.otherLeader();
+    public @Nullable String remoteLeaderUrl() {
+        return log.remoteLeaderUrl();
     }
 
     /** Returns the state applied on this node without blocking. Use it for limits and gauges, not for responses. */

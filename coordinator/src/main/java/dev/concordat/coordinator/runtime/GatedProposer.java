@@ -24,7 +24,7 @@ public record GatedProposer(Proposer proposer, CommitGate gate) implements Propo
     }
 
     @Override
-    public CompletableFuture<Reply> submitBatched(Command command) {
-        return proposer.submitBatched(command);
+    public CompletableFuture<Reply> submitWithLinger(Command command) {
+        return proposer.submitWithLinger(command);
     }
 }

@@ -121,7 +121,7 @@ public final class GroupCommit implements Proposer {
         if (!isOnlyCaller.getAsBoolean()) {
             return submit(command);
         }
-        CompletableFuture<Reply> reply = submitBatched(command);
+        CompletableFuture<Reply> reply = submitWithLinger(command);
         flushDue.set(true);
         return reply;
     }
@@ -136,7 +136,7 @@ public final class GroupCommit implements Proposer {
     }
 
     @Override
-    public CompletableFuture<Reply> submitBatched(Command command) {
+    public CompletableFuture<Reply> submitWithLinger(Command command) {
         CompletableFuture<Reply> reply = enqueue(command);
         if (queue.size() < MAX_BATCH_SIZE) {
             scheduleFlush(lingerExecutor, lingerScheduled);

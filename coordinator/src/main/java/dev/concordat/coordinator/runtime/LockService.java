@@ -159,7 +159,7 @@ public final class LockService {
             throw LevelTooLowException.of("A lock", requiredLevel, log.applied().nodes());
         }
         Command command = new Command.Locking(requestId, operation);
-        return joinsLongQueue(operation) ? log.applyBatched(command) : log.apply(command);
+        return joinsLongQueue(operation) ? log.applyWithLinger(command) : log.apply(command);
     }
 
     /** Such a request shares the entry of the next release, which halves the entries of a contended lock. */

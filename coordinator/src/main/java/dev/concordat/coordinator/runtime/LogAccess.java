@@ -43,9 +43,10 @@ public final class LogAccess {
         return begin(command).await();
     }
 
-    /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitBatched}. */
-    Reply applyBatched(Command command) {
-        return new PendingCommand(command, proposer.submitBatched(command), new RetryPlan(System.nanoTime(), timeout))
+    /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitWithLinger}. */
+    Reply applyWithLinger(Command command) {
+        return new PendingCommand(
+                        command, proposer.submitWithLinger(command), new RetryPlan(System.nanoTime(), timeout))
                 .await();
     }
 
@@ -120,7 +121,7 @@ public final class LogAccess {
 
     /** Returns the URL of the leader as currently known to this node, or null if it is unknown. */
     @Nullable
-    String leader() {
+    String leaderUrl() {
         String leader = log.status().leader();
         ClusterNode node = leader == null ? null : log.applied().nodes().find(leader);
         return node == null ? null : node.url();
@@ -128,9 +129,9 @@ public final class LogAccess {
 
     /** Returns the URL of the leader if that is another node, otherwise null. */
     @Nullable
-    String otherLeader() {
+    String remoteLeaderUrl() {
         LogStatus status = log.status();
-        return status.node().equals(status.leader()) ? null : leader();
+        return status.node().equals(status.leader()) ? null : leaderUrl();
     }
 
     /**

@@ -25,8 +25,8 @@ public final class PendingAcknowledgements {
             }
 
             @Override
-            public CompletableFuture<Reply> submitBatched(Command command) {
-                return track(command, proposer.submitBatched(command));
+            public CompletableFuture<Reply> submitWithLinger(Command command) {
+                return track(command, proposer.submitWithLinger(command));
             }
         };
     }

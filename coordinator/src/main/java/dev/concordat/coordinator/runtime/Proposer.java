@@ -28,7 +28,7 @@ public interface Proposer {
      * Like {@link #submit}, for a command that is not urgent. It may be delayed by up to {@link
      * GroupCommit#LINGER}, so that it does not need an entry of its own.
      */
-    default CompletableFuture<Reply> submitBatched(Command command) {
+    default CompletableFuture<Reply> submitWithLinger(Command command) {
         return submit(command);
     }
 }

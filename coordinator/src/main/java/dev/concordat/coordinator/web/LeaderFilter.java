@@ -42,7 +42,7 @@ final class LeaderFilter extends OncePerRequestFilter {
 
     @Autowired
     LeaderFilter(Coordinator coordinator) {
-        this(coordinator::otherLeader, System::nanoTime);
+        this(coordinator::remoteLeaderUrl, System::nanoTime);
     }
 
     LeaderFilter(Supplier<@Nullable String> otherLeader, LongSupplier nanos) {

@@ -31,7 +31,7 @@ class CircuitTransitionsTest {
 
     @Test
     void timeoutsAndRefusedConnectionsOpenTheCircuit() {
-        deliver(new CallResult.NoAnswer("silence"), 3);
+        deliver(new CallResult.NoResponse("silence"), 3);
         assertThat(circuitBreakers.stateOf(BANK)).isEqualTo(CircuitState.CLOSED);
         deliver(new CallResult.NotReached("refused"), 2);
 

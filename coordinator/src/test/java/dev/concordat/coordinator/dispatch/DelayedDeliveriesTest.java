@@ -75,7 +75,7 @@ class DelayedDeliveriesTest {
         commit(announce("b"));
 
         assertThat(callsAfter(1)).singleElement().satisfies(call -> {
-            assertThat(call.baseUrl()).isEqualTo(FINISHER);
+            assertThat(call.address()).isEqualTo(FINISHER);
             assertThat(call.deliveries()).hasSize(4);
         });
     }
@@ -87,7 +87,7 @@ class DelayedDeliveriesTest {
 
         term.onCallCompleted(call, new CallResult.NotReached("gone"), core.now);
 
-        assertThat(callsAfter(0)).extracting(DeliveryCall::baseUrl).containsExactly("http://localhost:1");
+        assertThat(callsAfter(0)).extracting(DeliveryCall::address).containsExactly("http://localhost:1");
     }
 
     @Test

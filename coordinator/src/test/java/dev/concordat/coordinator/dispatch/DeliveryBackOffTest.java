@@ -68,7 +68,7 @@ class DeliveryBackOffTest {
     }
 
     private static CallResult response(DeliveryCall deliveryCall, String word) {
-        return new CallResult.Answered(deliveryCall.branches().stream()
+        return new CallResult.Responded(deliveryCall.branches().stream()
                 .map(key ->
                         new BranchResult(key.transaction().value(), key.branch().value(), word, null))
                 .toList());
@@ -260,14 +260,14 @@ class DeliveryBackOffTest {
         plan.onCallCompleted(first, REFUSED, core.now);
         core.now = plan.wakeAt();
         DeliveryCall second = only();
-        assertThat(second.baseUrl()).isNotEqualTo(first.baseUrl());
+        assertThat(second.address()).isNotEqualTo(first.address());
         plan.onCallCompleted(second, REFUSED, core.now);
         core.now = plan.wakeAt();
         DeliveryCall third = only();
         plan.onCallCompleted(third, response(third, "retry"), core.now);
         core.now = plan.wakeAt();
 
-        assertThat(only().baseUrl()).isEqualTo(third.baseUrl());
+        assertThat(only().address()).isEqualTo(third.address());
     }
 
     @Test
@@ -281,7 +281,7 @@ class DeliveryBackOffTest {
         for (int i = 0; i < 2; i++) {
             plan.onInstanceUp(BANK, core.now);
             DeliveryCall deliveryCall = only();
-            called.add(deliveryCall.baseUrl());
+            called.add(deliveryCall.address());
             plan.onCallCompleted(deliveryCall, response(deliveryCall, "retry"), core.now);
         }
 
@@ -310,7 +310,7 @@ class DeliveryBackOffTest {
         load();
 
         assertThat(calls())
-                .extracting(DeliveryCall::baseUrl)
+                .extracting(DeliveryCall::address)
                 .containsExactlyInAnyOrder("http://localhost:1", "http://localhost:2", "http://localhost:3");
     }
 
@@ -327,9 +327,9 @@ class DeliveryBackOffTest {
         }
 
         assertThat(waited()).isEqualTo(100);
-        assertThat(only().baseUrl()).isEqualTo(calls.getFirst().baseUrl());
+        assertThat(only().address()).isEqualTo(calls.getFirst().address());
         assertThat(waited()).isEqualTo(10);
-        assertThat(only().baseUrl()).isEqualTo(calls.getLast().baseUrl());
+        assertThat(only().address()).isEqualTo(calls.getLast().address());
     }
 
     @Test
@@ -372,13 +372,13 @@ class DeliveryBackOffTest {
             clinic.applied().outstanding().forEach(delivery -> drawn.deliver(delivery, clinic.now));
             DeliveryCall first =
                     drawn.next(clinic.now, clinic.applied()).calls().getFirst();
-            assertThat(first.baseUrl()).isEqualTo("http://localhost:12");
+            assertThat(first.address()).isEqualTo("http://localhost:12");
 
             drawn.onCallCompleted(first, REFUSED, clinic.now);
 
             assertThat(drawn.next(clinic.now, clinic.applied()).calls())
                     .as("seed %s", seed)
-                    .extracting(DeliveryCall::baseUrl)
+                    .extracting(DeliveryCall::address)
                     .containsExactly("http://localhost:11");
         }
     }

@@ -89,7 +89,7 @@ class DeliveryPlanTest {
             assertThat(next()).isEmpty();
 
             String transaction = first.deliveries().getFirst().transaction().value();
-            finish(first, new CallResult.Answered(List.of(new BranchResult(transaction, "1", "done", null))));
+            finish(first, new CallResult.Responded(List.of(new BranchResult(transaction, "1", "done", null))));
 
             assertThat(only().deliveries()).hasSize(2);
         }
@@ -163,7 +163,7 @@ class DeliveryPlanTest {
             core.commit(FakeCore.at("1", "bank-a", "http://localhost:9/x", Vote.PREPARED));
             loadAll();
 
-            assertThat(next()).extracting(DeliveryCall::baseUrl).containsExactly("http://localhost:9/x");
+            assertThat(next()).extracting(DeliveryCall::address).containsExactly("http://localhost:9/x");
         }
 
         @Test
@@ -257,7 +257,7 @@ class DeliveryPlanTest {
         void missingUnknownOrContradictoryResultsAreFailures() {
             BranchResult other = new BranchResult(core.id().value(), "1", "done", null);
             BranchResult sibling = new BranchResult(id.value(), "2", "done", null);
-            finish(deliveryCall, new CallResult.Answered(List.of(other, sibling)));
+            finish(deliveryCall, new CallResult.Responded(List.of(other, sibling)));
             assertThat(lastError()).isEqualTo("the response has no result for this branch");
 
             finish(onlyCallAfterDelay(), response("DONE"));
@@ -265,7 +265,7 @@ class DeliveryPlanTest {
 
             BranchResult done = new BranchResult(id.value(), "1", "done", null);
             BranchResult retry = new BranchResult(id.value(), "1", "retry", null);
-            finish(onlyCallAfterDelay(), new CallResult.Answered(List.of(done, retry)));
+            finish(onlyCallAfterDelay(), new CallResult.Responded(List.of(done, retry)));
             assertThat(lastError()).isEqualTo("the response has no result for this branch");
 
             assertThat(core.submitted(Command.Acknowledge.class)).isEmpty();
@@ -275,7 +275,7 @@ class DeliveryPlanTest {
         void hazardResultForAnAbortIsAFailure() {
             TransactionId aborted = core.abort(prepared("1", "bank-b"));
             loadAll();
-            finish(only(), new CallResult.Answered(List.of(new BranchResult(aborted.value(), "1", "hazard", null))));
+            finish(only(), new CallResult.Responded(List.of(new BranchResult(aborted.value(), "1", "hazard", null))));
 
             assertThat(core.submitted(Command.ReportHazard.class)).isEmpty();
             assertThat(core.submitted(Command.ReportFailure.class)).hasSize(1);
@@ -303,7 +303,7 @@ class DeliveryPlanTest {
         }
 
         private CallResult response(String word) {
-            return new CallResult.Answered(List.of(new BranchResult(id.value(), "1", word, "text")));
+            return new CallResult.Responded(List.of(new BranchResult(id.value(), "1", word, "text")));
         }
 
         private String lastError() {
@@ -468,7 +468,7 @@ class DeliveryPlanTest {
                 core.commit(prepared("1", "bank-a"));
                 loadAll();
                 advancePastBatchDelay();
-                called.add(only().baseUrl());
+                called.add(only().address());
             }
 
             assertThat(called).containsOnly("http://localhost:1", "http://localhost:3");
@@ -485,7 +485,7 @@ class DeliveryPlanTest {
 
             for (int i = 0; i < 3; i++) {
                 DeliveryCall next = onlyCallAfterDelay();
-                assertThat(next.baseUrl()).isNotEqualTo(first.baseUrl());
+                assertThat(next.address()).isNotEqualTo(first.address());
                 finish(next, new CallResult.Unusable("status 500"));
             }
         }
@@ -536,7 +536,7 @@ class DeliveryPlanTest {
             loadAll();
 
             assertThat(next()).singleElement().satisfies(deliveryCall -> {
-                assertThat(deliveryCall.baseUrl()).isEqualTo("http://localhost:12");
+                assertThat(deliveryCall.address()).isEqualTo("http://localhost:12");
                 assertThat(deliveryCall.deliveries()).hasSize(6);
             });
         }
@@ -547,7 +547,7 @@ class DeliveryPlanTest {
             loadAll();
             core.register("clinic", "i-2", "http://localhost:22");
 
-            assertThat(only().baseUrl()).isEqualTo("http://localhost:22");
+            assertThat(only().address()).isEqualTo("http://localhost:22");
         }
 
         @Test
@@ -557,7 +557,7 @@ class DeliveryPlanTest {
                 core.commit(held("1", "clinic", "i-2", Vote.PREPARED));
                 loadAll();
                 advancePastBatchDelay();
-                called.add(only().baseUrl());
+                called.add(only().address());
             }
 
             assertThat(called)
@@ -571,7 +571,7 @@ class DeliveryPlanTest {
                 core.abort(held("1", "clinic", "i-2", Vote.PREPARED));
                 loadAll();
                 advancePastBatchDelay();
-                called.add(only().baseUrl());
+                called.add(only().address());
             }
 
             assertThat(called).doesNotHaveDuplicates().hasSize(3);
@@ -586,7 +586,7 @@ class DeliveryPlanTest {
             loadAll();
 
             DeliveryCall deliveryCall = only();
-            assertThat(deliveryCall.baseUrl()).isEqualTo("http://localhost:13");
+            assertThat(deliveryCall.address()).isEqualTo("http://localhost:13");
             assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
             finish(deliveryCall, allDone(deliveryCall));
             assertThat(plan.size()).isZero();
@@ -607,7 +607,7 @@ class DeliveryPlanTest {
             finish(only(), REFUSED);
 
             DeliveryCall second = only();
-            assertThat(second.baseUrl()).isNotEqualTo("http://localhost:12");
+            assertThat(second.address()).isNotEqualTo("http://localhost:12");
             finish(second, allDone(second));
             assertThat(plan.size()).isZero();
             assertThat(plan.wakeAt()).isEqualTo(Long.MAX_VALUE);
@@ -632,7 +632,7 @@ class DeliveryPlanTest {
             List<String> called = new ArrayList<>();
             for (int i = 0; i < DeliveryPlan.MAX_ATTEMPTS_AT_HOLDER + 3; i++) {
                 DeliveryCall deliveryCall = onlyCallAfterDelay();
-                called.add(deliveryCall.baseUrl());
+                called.add(deliveryCall.address());
                 finish(deliveryCall, new CallResult.Unusable("status 500"));
             }
 
@@ -704,7 +704,7 @@ class DeliveryPlanTest {
     }
 
     static CallResult allDone(DeliveryCall deliveryCall) {
-        return new CallResult.Answered(deliveryCall.branches().stream()
+        return new CallResult.Responded(deliveryCall.branches().stream()
                 .map(key ->
                         new BranchResult(key.transaction().value(), key.branch().value(), "done", null))
                 .toList());

@@ -26,7 +26,7 @@ class DeliveryResultTest {
     }
 
     private CallResult response(String word, @Nullable String detail) {
-        return new CallResult.Answered(List.of(new BranchResult(id.value(), "1", word, detail)));
+        return new CallResult.Responded(List.of(new BranchResult(id.value(), "1", word, detail)));
     }
 
     @Test
@@ -54,7 +54,7 @@ class DeliveryResultTest {
     void failedCallsReportTheCauseAndReachability() {
         assertResult(Decision.COMMIT, new CallResult.Unusable("status 500"))
                 .isEqualTo(new DeliveryResult.Failed("status 500", false));
-        assertResult(Decision.COMMIT, new CallResult.NoAnswer("silence"))
+        assertResult(Decision.COMMIT, new CallResult.NoResponse("silence"))
                 .isEqualTo(new DeliveryResult.Failed("silence", true));
         assertResult(Decision.COMMIT, new CallResult.NotReached("refused"))
                 .isEqualTo(new DeliveryResult.Failed("refused", true));
@@ -64,7 +64,7 @@ class DeliveryResultTest {
 
     @Test
     void missingResultIsAFailure() {
-        assertResult(Decision.COMMIT, new CallResult.Answered(List.of()))
+        assertResult(Decision.COMMIT, new CallResult.Responded(List.of()))
                 .isEqualTo(new DeliveryResult.Failed("the response has no result for this branch", false));
     }
 }

@@ -59,7 +59,7 @@ class DispatchConfigurationTest {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> core.applied().outstanding().isEmpty());
         }
-        assertThat(gateway.sent).extracting(Callback::verb).containsExactly(Verb.COMMIT);
+        assertThat(gateway.sent).extracting(ParticipantCall::verb).containsExactly(Verb.COMMIT);
         assertThat(circuitBreakers.stateOf(new ParticipantName("bank-a"))).isEqualTo(CircuitState.CLOSED);
     }
 

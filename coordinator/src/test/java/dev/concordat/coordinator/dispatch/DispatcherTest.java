@@ -84,7 +84,7 @@ class DispatcherTest {
         core.apply(new Command.Enlist(id, prepared("1", "bank-a")));
         core.commit(prepared("1", "bank-b"));
         await().atMost(TIMEOUT).until(() -> gateway.sent.size() == 1);
-        assertThat(gateway.sent).extracting(Callback::baseUrl).containsExactly("http://localhost:2");
+        assertThat(gateway.sent).extracting(ParticipantCall::address).containsExactly("http://localhost:2");
 
         core.apply(new Command.DecideCommit(id, List.of()));
 
@@ -280,7 +280,7 @@ class DispatcherTest {
             }
 
             @Override
-            public CompletableFuture<Reply> submitBatched(Command command) {
+            public CompletableFuture<Reply> submitWithLinger(Command command) {
                 ways.add("with others");
                 return core.submit(command);
             }

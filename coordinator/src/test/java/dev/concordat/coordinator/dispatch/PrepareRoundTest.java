@@ -125,7 +125,7 @@ class PrepareRoundTest {
 
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
         assertThat(failed(result).detail()).startsWith("bank-a: ");
-        assertThat(gateway.sent.stream().filter(sent -> sent.baseUrl().endsWith(":1")))
+        assertThat(gateway.sent.stream().filter(sent -> sent.address().endsWith(":1")))
                 .hasSizeBetween(3, 20);
     }
 
@@ -156,7 +156,7 @@ class PrepareRoundTest {
         assertThat(result).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(result.votes()).hasSize(4);
         assertThat(gateway.sent)
-                .extracting(Callback::baseUrl, Callback::instance, sent -> sent.branches()
+                .extracting(ParticipantCall::address, ParticipantCall::instance, sent -> sent.branches()
                         .size())
                 .containsExactlyInAnyOrder(tuple("http://localhost:3", "2", 3), tuple("http://localhost:2", null, 1));
     }
@@ -168,7 +168,7 @@ class PrepareRoundTest {
 
         assertThat(requestVotes(LONG, "1:bank-a:2", "2:bank-a:1")).isInstanceOf(RoundResult.Unanimous.class);
         assertThat(gateway.sent)
-                .extracting(Callback::baseUrl)
+                .extracting(ParticipantCall::address)
                 .containsExactlyInAnyOrder("http://localhost:3", "http://localhost:1");
     }
 
@@ -183,7 +183,7 @@ class PrepareRoundTest {
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(1));
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PARTICIPANT_UNREACHABLE);
         assertThat(failed(result).detail()).isEqualTo("bank-a: instance 2: connection refused");
-        assertThat(gateway.sent).allMatch(sent -> sent.baseUrl().endsWith(":3")).hasSizeBetween(3, 8);
+        assertThat(gateway.sent).allMatch(sent -> sent.address().endsWith(":3")).hasSizeBetween(3, 8);
     }
 
     @Test
@@ -223,10 +223,10 @@ class PrepareRoundTest {
         requestVotes(Duration.ofMinutes(5), "1:bank-a:2", "2:bank-b");
 
         assertThat(gateway.sent)
-                .filteredOn(sent -> sent.baseUrl().endsWith(":3"))
+                .filteredOn(sent -> sent.address().endsWith(":3"))
                 .allMatch(sent -> sent.timeout().compareTo(Duration.ofSeconds(15)) <= 0);
         assertThat(gateway.sent)
-                .filteredOn(sent -> sent.baseUrl().endsWith(":2"))
+                .filteredOn(sent -> sent.address().endsWith(":2"))
                 .allMatch(sent -> sent.timeout().compareTo(Duration.ofMinutes(4)) > 0);
     }
 
@@ -250,7 +250,7 @@ class PrepareRoundTest {
 
         assertThat(failed(result).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
         assertThat(result.votes()).containsOnlyKeys(new BranchId("2"));
-        assertThat(gateway.sent.stream().filter(sent -> sent.baseUrl().endsWith(":1")))
+        assertThat(gateway.sent.stream().filter(sent -> sent.address().endsWith(":1")))
                 .hasSizeGreaterThan(1);
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 /** A gateway that returns a scripted result for each URL. A URL can also hang until the call is interrupted. */
 final class ScriptedGateway implements Gateway {
 
-    final List<Callback> sent = new CopyOnWriteArrayList<>();
+    final List<ParticipantCall> sent = new CopyOnWriteArrayList<>();
     final List<String> interrupted = new CopyOnWriteArrayList<>();
     final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
@@ -19,7 +19,7 @@ final class ScriptedGateway implements Gateway {
     }
 
     static Script returning(String word) {
-        return branches -> new CallResult.Answered(branches.stream()
+        return branches -> new CallResult.Responded(branches.stream()
                 .map(key ->
                         new BranchResult(key.transaction().value(), key.branch().value(), word, null))
                 .toList());
@@ -33,14 +33,14 @@ final class ScriptedGateway implements Gateway {
     }
 
     @Override
-    public CallResult post(Callback callback) {
-        String baseUrl = callback.baseUrl();
-        sent.add(callback);
+    public CallResult post(ParticipantCall participantCall) {
+        String baseUrl = participantCall.address();
+        sent.add(participantCall);
         try {
-            return scripts.getOrDefault(baseUrl, returning("done")).respond(callback.branches());
+            return scripts.getOrDefault(baseUrl, returning("done")).respond(participantCall.branches());
         } catch (InterruptedException ended) {
             interrupted.add(baseUrl);
-            return new CallResult.NoAnswer("interrupted");
+            return new CallResult.NoResponse("interrupted");
         }
     }
 }

@@ -198,7 +198,7 @@ public final class SteppedDispatcher implements AppliedListener {
     }
 
     private void begin(DeliveryTerm of, DeliveryCall deliveryCall) {
-        transport.post(deliveryCall.baseUrl(), deliveryCall.deliveries(), result -> {
+        transport.post(deliveryCall.address(), deliveryCall.deliveries(), result -> {
             if (term == of) {
                 of.onCallCompleted(deliveryCall, result, now()).forEach(report -> submit(of, mutate(report, result)));
                 scheduleStep();
@@ -207,7 +207,7 @@ public final class SteppedDispatcher implements AppliedListener {
     }
 
     private DeliveryPlan.Report mutate(DeliveryPlan.Report report, CallResult result) {
-        boolean noResponse = injectedBugs.treatsTimeoutAsDone() && result instanceof CallResult.NoAnswer;
+        boolean noResponse = injectedBugs.treatsTimeoutAsDone() && result instanceof CallResult.NoResponse;
         if (report.command() instanceof Command.ReportFailure failure
                 && (noResponse
                         || (injectedBugs.treatsRetryAsDone() && failure.error().startsWith("retry")))) {

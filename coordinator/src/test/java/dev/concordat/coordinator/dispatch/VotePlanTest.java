@@ -23,7 +23,7 @@ class VotePlanTest {
 
     private static final CallTarget BANK = new CallTarget(new ParticipantName("bank"), null);
     private static final CallResult REFUSED = new CallResult.NotReached("connection refused");
-    private static final CallResult NO_RESPONSE = new CallResult.NoAnswer("no answer");
+    private static final CallResult NO_RESPONSE = new CallResult.NoResponse("no answer");
     private static final CallResult UNUSABLE = new CallResult.Unusable("status 500");
     private static final CallResult NOT_CALLED = new CallResult.NotCalled("no connection to spare");
     private static final long BEGIN = Long.MAX_VALUE - 77;
@@ -75,7 +75,7 @@ class VotePlanTest {
         for (int i = 0; i < branchesAndWords.length; i += 2) {
             results.add(new BranchResult(id.value(), branchesAndWords[i], branchesAndWords[i + 1], "text"));
         }
-        return new CallResult.Answered(results);
+        return new CallResult.Responded(results);
     }
 
     @Nested

@@ -243,7 +243,7 @@ class CommitFlowTest {
 
         private PendingCall<Reply> begin(TransactionId of, BranchSpec... branches) {
             return fixture.coordinator.beginCommit(
-                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO),
+                    new CommitSpec(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO),
                     Requester.UNIDENTIFIED);
         }
 
@@ -303,7 +303,7 @@ class CommitFlowTest {
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
         Reply repeated = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.UNIDENTIFIED);
+                new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.UNIDENTIFIED);
 
         assertThat(decided(decision).status()).isEqualTo(Status.COMMITTING);
         assertThat(decided(repeated)).isInstanceOf(Committed.class);
@@ -315,7 +315,7 @@ class CommitFlowTest {
         fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.UNIDENTIFIED);
 
         Reply reply = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.UNIDENTIFIED);
+                new CommitSpec(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.UNIDENTIFIED);
 
         assertThat(decided(reply).status()).isEqualTo(Status.ABORTING);
     }

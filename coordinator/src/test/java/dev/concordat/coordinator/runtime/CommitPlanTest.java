@@ -34,7 +34,7 @@ class CommitPlanTest {
     private final InsufficientSpaceException full = new InsufficientSpaceException("full");
 
     private static CommitPlan plan(BranchSpec... branches) {
-        return new CommitPlan(new CommitOrder(ID, List.of(branches), VOTING, Duration.ZERO), NANOS);
+        return new CommitPlan(new CommitSpec(ID, List.of(branches), VOTING, Duration.ZERO), NANOS);
     }
 
     private static CoordinatorState state(Command... commands) {

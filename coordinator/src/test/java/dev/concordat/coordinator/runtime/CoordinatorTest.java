@@ -54,8 +54,8 @@ class CoordinatorTest {
         @Test
         void rejectsNewTransactions() {
             TransactionId other = fixture.id();
-            CommitOrder order =
-                    new CommitOrder(other, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
+            CommitSpec order =
+                    new CommitSpec(other, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
             assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.UNIDENTIFIED))
                     .isInstanceOf(OverloadedException.class);
@@ -67,8 +67,8 @@ class CoordinatorTest {
 
         @Test
         void stillDecidesBegunTransactions() {
-            CommitOrder order =
-                    new CommitOrder(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
+            CommitSpec order =
+                    new CommitSpec(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
             assertThat(decided(coordinator.commit(order, Requester.UNIDENTIFIED))
                             .decision())
@@ -156,8 +156,8 @@ class CoordinatorTest {
     void commitWaitsForItsBranchesUpToTheRequestedTimeout() {
         TransactionId id = fixture.id();
         AtomicReference<Reply> response = new AtomicReference<>();
-        CommitOrder order =
-                new CommitOrder(id, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ofMinutes(5));
+        CommitSpec order =
+                new CommitSpec(id, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ofMinutes(5));
         Thread waiting =
                 Thread.ofVirtual().start(() -> response.set(fixture.coordinator.commit(order, Requester.UNIDENTIFIED)));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);

@@ -126,8 +126,8 @@ class GroupCommitTest {
         GroupCommit withLongTimeout =
                 new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
-        var first = withLongTimeout.submitBatched(new Command.AdvanceTime());
-        var second = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var first = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
+        var second = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         assertThat(log.groupSizes()).isEmpty();
         assertThat(later).hasSize(1);
 
@@ -143,12 +143,12 @@ class GroupCommitTest {
         GroupCommit withLongTimeout =
                 new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
-        var alone = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var alone = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         later.removeFirst().run();
         log.finishAll();
         assertThat(alone).isDone();
 
-        var next = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var next = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         later.removeFirst().run();
         log.finishAll();
         assertThat(next).isDone();
@@ -165,7 +165,7 @@ class GroupCommitTest {
         GroupCommit withLongTimeout =
                 new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
         var commit = withLongTimeout.submit(new Command.AdvanceTime());
-        var acknowledgement = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var acknowledgement = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
 
         log.finishAll();
 
@@ -184,7 +184,7 @@ class GroupCommitTest {
         for (int i = 0; i < GroupCommit.MAX_ENTRIES_IN_FLIGHT; i++) {
             var unused = withLongTimeout.submit(new Command.AdvanceTime());
         }
-        var acknowledgement = withLongTimeout.submitBatched(new Command.AdvanceTime());
+        var acknowledgement = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         later.removeFirst().run();
 
         log.finishAll();
@@ -198,7 +198,7 @@ class GroupCommitTest {
                 new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
 
         for (int i = 0; i < GroupCommit.MAX_BATCH_SIZE; i++) {
-            var unused = withLongTimeout.submitBatched(new Command.AdvanceTime());
+            var unused = withLongTimeout.submitWithLinger(new Command.AdvanceTime());
         }
 
         assertThat(log.groupSizes()).containsExactly(GroupCommit.MAX_BATCH_SIZE);

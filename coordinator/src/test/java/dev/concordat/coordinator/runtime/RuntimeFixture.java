@@ -69,7 +69,7 @@ final class RuntimeFixture {
 
     Reply commit(TransactionId id, BranchSpec... branches) {
         return coordinator.commit(
-                new CommitOrder(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
+                new CommitSpec(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.UNIDENTIFIED);
     }
 
     static Decided decided(Reply reply) {

@@ -140,7 +140,7 @@ public final class SteppedCoordinator {
         schedule.after(pause.toMillis(), () -> withRetries(attempt, handler, retryPlan));
     }
 
-    public void commit(CommitOrder order, ResultHandler<Reply> handler) {
+    public void commit(CommitSpec order, ResultHandler<Reply> handler) {
         if (isRefused(order.branches(), handler)) {
             return;
         }
@@ -148,7 +148,7 @@ public final class SteppedCoordinator {
         runStep(order, plan, plan.start(), handler);
     }
 
-    private void runStep(CommitOrder order, CommitPlan plan, CommitPlan.Step step, ResultHandler<Reply> handler) {
+    private void runStep(CommitSpec order, CommitPlan plan, CommitPlan.Step step, ResultHandler<Reply> handler) {
         switch (step) {
             case CommitPlan.Step.Respond done -> handler.then().accept(done.reply());
             case CommitPlan.Step.Apply apply -> apply(order, plan, apply.command(), handler);
@@ -172,7 +172,7 @@ public final class SteppedCoordinator {
         return round;
     }
 
-    private void apply(CommitOrder order, CommitPlan plan, Command command, ResultHandler<Reply> handler) {
+    private void apply(CommitSpec order, CommitPlan plan, Command command, ResultHandler<Reply> handler) {
         if (injectedBugs.respondsFromDryRun()
                 || (injectedBugs.abortsWithoutAnEntry() && command instanceof Command.DecideAbort)) {
             Reply dryRunReply = Protocol.apply(log.applied(), command, new LogTime(clock.millis()))
@@ -187,7 +187,7 @@ public final class SteppedCoordinator {
                         failure -> refused(order, plan, failure, handler)));
     }
 
-    private void refused(CommitOrder order, CommitPlan plan, RuntimeException failure, ResultHandler<Reply> handler) {
+    private void refused(CommitSpec order, CommitPlan plan, RuntimeException failure, ResultHandler<Reply> handler) {
         if (!(failure instanceof InsufficientSpaceException full)) {
             handler.failed().accept(failure);
             return;
@@ -202,7 +202,7 @@ public final class SteppedCoordinator {
         runStep(order, plan, next, handler);
     }
 
-    private void dryRun(CommitOrder order, CommitPlan plan, CoordinatorState recent, ResultHandler<Reply> handler) {
+    private void dryRun(CommitSpec order, CommitPlan plan, CoordinatorState recent, ResultHandler<Reply> handler) {
         CommitPlan.Step next;
         try {
             next = plan.onRead(recent, clock.millis());

@@ -128,7 +128,7 @@ final class ClusteredService {
         BranchRegistry registry = BranchRegistry.ofInitiator(name, false);
         BranchClusterCheck echo = new BranchClusterCheck(cluster);
         work(id, cluster, registry, echo, callees, () -> {
-            CompletionPlan.Step step = CompletionPlan.of(registry.completionIntent());
+            CompletionPlan.Step step = CompletionPlan.of(registry.sealForCompletion());
             echo.misplaced(MultiClusterSimulation.DEFAULT).forEach((other, branches) -> {
                 context.reached.add(Goal.MISPLACED_BRANCH_ABORTED);
                 context.cluster(other).abort(id, branches);
@@ -182,7 +182,9 @@ final class ClusteredService {
                 echo,
                 callees,
                 () -> respond.accept(new Response(
-                        true, (released ? registry.report() : echo.addClusterIds(registry.report())).formatCompact())));
+                        true,
+                        (released ? registry.sealAndReport() : echo.addClusterIds(registry.sealAndReport()))
+                                .formatCompact())));
     }
 
     private void work(

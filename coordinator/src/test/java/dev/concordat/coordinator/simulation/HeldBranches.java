@@ -182,7 +182,7 @@ final class HeldBranches {
     private void refuse(SimulatedService.Task task, Consumer<SimulatedService.TaskResult> reply) {
         BranchRegistry registry = BranchRegistry.ofCall(task.branch(), service.name);
         registry.recordVote(registry.openLocal(), Vote.REFUSED);
-        reply.accept(new SimulatedService.TaskResult(registry.report(), 0, null));
+        reply.accept(new SimulatedService.TaskResult(registry.sealAndReport(), 0, null));
     }
 
     /**
@@ -241,7 +241,7 @@ final class HeldBranches {
                 held.conversation.recordVote(Vote.REFUSED);
                 voted.accept(null);
             }
-            case Conversation.VoteAction.Prepare prepare -> {
+            case Conversation.VoteAction.PrepareTransaction prepareTransaction -> {
                 held.preparing = true;
                 instance.vote(held.work, held.deadline, vote -> {
                     held.preparing = false;

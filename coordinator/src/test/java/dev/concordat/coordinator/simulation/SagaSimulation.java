@@ -228,9 +228,9 @@ final class SagaSimulation {
                             saga(order.transaction()).execute(order.branch(), order.decision()),
                             null))
                     .toList();
-            send(() -> once.accept(new CallResult.Answered(results)));
+            send(() -> once.accept(new CallResult.Responded(results)));
         });
-        events.after(500, () -> once.accept(new CallResult.NoAnswer("no answer")));
+        events.after(500, () -> once.accept(new CallResult.NoResponse("no answer")));
     }
 
     private SimulatedSaga saga(TransactionId id) {

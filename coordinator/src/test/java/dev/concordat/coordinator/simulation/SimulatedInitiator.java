@@ -420,9 +420,9 @@ final class SimulatedInitiator {
             // Aligns the callers' completion times, so that their commits coincide.
             context.eventQueue.after(
                     MEETING - context.eventQueue.now() % MEETING,
-                    () -> runStep(CompletionPlan.of(registry.completionIntent())));
+                    () -> runStep(CompletionPlan.of(registry.sealForCompletion())));
         } else {
-            runStep(CompletionPlan.of(registry.completionIntent()));
+            runStep(CompletionPlan.of(registry.sealForCompletion()));
         }
     }
 

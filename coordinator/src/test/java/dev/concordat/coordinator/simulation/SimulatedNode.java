@@ -12,7 +12,7 @@ import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.rest.ServedResponse;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.BranchInquiry;
-import dev.concordat.coordinator.runtime.CommitOrder;
+import dev.concordat.coordinator.runtime.CommitSpec;
 import dev.concordat.coordinator.runtime.GroupCommit;
 import dev.concordat.coordinator.runtime.IndeterminateException;
 import dev.concordat.coordinator.runtime.OverloadedException;
@@ -416,7 +416,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         Incarnation asking = current;
         SteppedCoordinator.ResultHandler<Reply> response = handlerFor(ServedResponse::ofCommit, reply);
         current.coordinator.commit(
-                new CommitOrder(id, branches, voting, Duration.ZERO),
+                new CommitSpec(id, branches, voting, Duration.ZERO),
                 new SteppedCoordinator.ResultHandler<>(response.then(), failure -> {
                     boolean alone = requested == 1 && Objects.equals(asking.commitRequests.get(id), 1);
                     if (alone && !(failure instanceof IndeterminateException)) {
@@ -619,7 +619,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                                 context.is(Mutation.WAITS_FOR_DEAD_INSTANCE) && result instanceof CallResult.NotReached;
                         callsInFlight.computeIfPresent(id, (known, calls) -> calls == 1 ? null : calls - 1);
                         watch(branches, begin, result);
-                        callback.accept(keepsWaiting ? new CallResult.NoAnswer("gone") : result);
+                        callback.accept(keepsWaiting ? new CallResult.NoResponse("gone") : result);
                     },
                     CrashPoint.NODE_AFTER_PREPARE);
         }
@@ -667,7 +667,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
                 new Network.CallListener<>() {
                     @Override
                     public void onResponse(List<BranchResult> response) {
-                        received.accept(new CallResult.Answered(response));
+                        received.accept(new CallResult.Responded(response));
                     }
 
                     @Override
@@ -677,7 +677,7 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
 
                     @Override
                     public void onTimeout() {
-                        received.accept(new CallResult.NoAnswer("no answer in time"));
+                        received.accept(new CallResult.NoResponse("no answer in time"));
                     }
                 });
     }

@@ -290,7 +290,7 @@ final class SimulatedService {
 
         private void refuse(BranchRegistry registry, BranchId local, Consumer<TaskResult> reply) {
             registry.recordVote(local, Vote.REFUSED);
-            reply.accept(new TaskResult(registry.report(), 0));
+            reply.accept(new TaskResult(registry.sealAndReport(), 0));
         }
 
         private void update(
@@ -378,7 +378,7 @@ final class SimulatedService {
                     context.checks.onAuditRead(work.key, number);
                 }
                 registry.recordVote(local, voted);
-                reply.accept(new TaskResult(registry.report(), sum));
+                reply.accept(new TaskResult(registry.sealAndReport(), sum));
                 crashesAt(CrashPoint.SERVICE_AFTER_VOTE);
             });
         }
@@ -427,11 +427,11 @@ final class SimulatedService {
                     database.commit(work);
                     vote(plan, plan.onCommitted(), work, deadline, done);
                 }
-                case PreparePlan.Step.Prepare prepare -> {
+                case PreparePlan.Step.PrepareTransaction prepareTransaction -> {
                     if (crashesAt(CrashPoint.SERVICE_BEFORE_PREPARE)) {
                         return;
                     }
-                    PreparePlan.Step next = prepare(plan, work, prepare.gid());
+                    PreparePlan.Step next = prepare(plan, work, prepareTransaction.gid());
                     if (!crashesAt(CrashPoint.SERVICE_AFTER_PREPARE)) {
                         vote(plan, next, work, deadline, done);
                     }

@@ -22,7 +22,7 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
 
     @Override
     public boolean isRollbackOnly() {
-        return scope.branches().rollbackOnly().isPresent();
+        return scope.branches().rollbackCause().isPresent();
     }
 
     @Override

@@ -59,7 +59,7 @@ class GlobalTransactionApiTest {
         transaction.setRollbackOnly("no room");
 
         assertThat(transaction.isRollbackOnly()).isTrue();
-        assertThat(scope.branches().rollbackOnly()).contains(new AbortCause("requested", "no room"));
+        assertThat(scope.branches().rollbackCause()).contains(new AbortCause("requested", "no room"));
     }
 
     @Test

@@ -163,7 +163,7 @@ class ClientBeansTest {
             binding.close();
         }
         registry.seal();
-        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.rollbackCause()).isEmpty();
     }
 
     private static void get(RestClient client, String url) {

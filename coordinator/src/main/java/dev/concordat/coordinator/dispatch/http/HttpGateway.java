@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.dispatch.http;
 
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
 import dev.concordat.coordinator.dispatch.Gateway;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchResult;
@@ -60,14 +60,14 @@ final class HttpGateway implements Gateway {
     }
 
     @Override
-    public CallResult post(Callback callback) {
-        String baseUrl = callback.baseUrl();
-        Duration timeout = callback.timeout();
+    public CallResult post(ParticipantCall participantCall) {
+        String baseUrl = participantCall.address();
+        Duration timeout = participantCall.timeout();
         String refusal = allowed.refusalOf(baseUrl);
         if (refusal != null) {
             return new CallResult.NotReached("its address may not be called: " + refusal);
         }
-        HttpPost request = request(callback);
+        HttpPost request = request(participantCall);
         ScheduledFuture<?> timeoutTask = pool.schedule(request::cancel, timeout.plus(settings.connectTimeout()));
         try {
             return pool.client().execute(request, this::read);
@@ -85,9 +85,9 @@ final class HttpGateway implements Gateway {
             return new CallResult.NotReached(
                     "no connection by TLS: " + TlsFailure.reason(e, "concordat.participants.ssl-bundle"));
         } catch (SocketTimeoutException e) {
-            return new CallResult.NoAnswer("no answer within " + timeout);
+            return new CallResult.NoResponse("no answer within " + timeout);
         } catch (IOException e) {
-            return new CallResult.NoAnswer(
+            return new CallResult.NoResponse(
                     request.isCancelled()
                             ? "no complete answer within " + timeout
                             : "the connection broke: " + e.getMessage() + tlsHint(baseUrl, e));
@@ -106,15 +106,17 @@ final class HttpGateway implements Gateway {
                 : "";
     }
 
-    private HttpPost request(Callback callback) {
-        String prefix = callback.baseUrl().endsWith("/") ? callback.baseUrl() : callback.baseUrl() + "/";
-        HttpPost request = new HttpPost(prefix + callback.verb().path());
-        TraceContexts traceContexts = new TraceContexts(callback.traces());
-        List<BranchCall> calls = callback.branches().stream()
+    private HttpPost request(ParticipantCall participantCall) {
+        String prefix =
+                participantCall.address().endsWith("/") ? participantCall.address() : participantCall.address() + "/";
+        HttpPost request = new HttpPost(prefix + participantCall.verb().path());
+        TraceContexts traceContexts = new TraceContexts(participantCall.traces());
+        List<BranchCall> calls = participantCall.branches().stream()
                 .map(key -> new BranchCall(
                         key.transaction().value(), key.branch().value(), traceContexts.forBranch(key.transaction())))
                 .toList();
-        byte[] body = json.writeValueAsBytes(new CallbackRequest(settings.coordinator(), calls, callback.instance()));
+        byte[] body =
+                json.writeValueAsBytes(new CallbackRequest(settings.coordinator(), calls, participantCall.instance()));
         if (traceContexts.header() != null) {
             request.setHeader(TraceParent.NAME, traceContexts.header());
         }
@@ -124,7 +126,7 @@ final class HttpGateway implements Gateway {
             request.setHeader(
                     HttpHeaders.AUTHORIZATION, "Bearer " + settings.token().get());
         }
-        Timeout timeout = Timeout.of(Math.max(1, callback.timeout().toMillis()), TimeUnit.MILLISECONDS);
+        Timeout timeout = Timeout.of(Math.max(1, participantCall.timeout().toMillis()), TimeUnit.MILLISECONDS);
         request.setConfig(RequestConfig.custom()
                 .setConnectionRequestTimeout(Timeout.of(settings.connectTimeout()))
                 .setResponseTimeout(timeout)
@@ -137,7 +139,7 @@ final class HttpGateway implements Gateway {
         if (response.getCode() != OK) {
             String reason = "status " + response.getCode() + problemText(response.getEntity());
             return isGatewayError(response.getCode())
-                    ? new CallResult.NoAnswer(reason)
+                    ? new CallResult.NoResponse(reason)
                     : new CallResult.Unusable(reason);
         }
         HttpEntity entity = response.getEntity();
@@ -164,7 +166,7 @@ final class HttpGateway implements Gateway {
             }
             parsed.add(new BranchResult(transaction, branch, outcome, text(result, "detail")));
         }
-        return new CallResult.Answered(parsed);
+        return new CallResult.Responded(parsed);
     }
 
     private static @Nullable String text(JsonNode from, String field) {

@@ -72,7 +72,8 @@ final class Channel {
         activeAt = now;
         PendingOrder reported = request.order() == null ? null : orders.remove(request.order());
         if (reported != null) {
-            reported.result.complete(new CallResult.Answered(Objects.requireNonNullElse(request.results(), List.of())));
+            reported.result.complete(
+                    new CallResult.Responded(Objects.requireNonNullElse(request.results(), List.of())));
         }
         orders.values().stream()
                 .filter(lost -> lost.slot == request.slot() || Boolean.TRUE.equals(request.idle()))
@@ -124,12 +125,12 @@ final class Channel {
                 complete(
                         pendingOrder,
                         pendingOrder.sent
-                                ? new CallResult.NoAnswer("the instance closed its connection before it sent results")
+                                ? new CallResult.NoResponse("the instance closed its connection before it sent results")
                                 : new CallResult.NotReached("the instance is not polling for orders"));
             } else if (now >= pendingOrder.deadline) {
                 complete(
                         pendingOrder,
-                        new CallResult.NoAnswer(
+                        new CallResult.NoResponse(
                                 pendingOrder.sent
                                         ? "the instance sent no results in time"
                                         : "the instance did not poll in time"));

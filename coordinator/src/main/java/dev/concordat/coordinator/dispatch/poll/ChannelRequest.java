@@ -59,9 +59,10 @@ record ChannelRequest(
 
         static Response of(CallResult result) {
             return switch (result) {
-                case CallResult.Answered answered -> new Response(null, answered.results(), null, "");
+                case CallResult.Responded responded -> new Response(null, responded.results(), null, "");
                 case CallResult.Unusable unusable -> new Response(null, null, Failure.NO_ANSWER, unusable.reason());
-                case CallResult.NoAnswer noResponse -> new Response(null, null, Failure.NO_ANSWER, noResponse.reason());
+                case CallResult.NoResponse noResponse ->
+                    new Response(null, null, Failure.NO_ANSWER, noResponse.reason());
                 case CallResult.NotReached notReached ->
                     new Response(null, null, Failure.NOT_REACHED, notReached.reason());
                 case CallResult.NotCalled notCalled -> new Response(null, null, Failure.NOT_CALLED, notCalled.reason());
@@ -70,8 +71,8 @@ record ChannelRequest(
 
         CallResult result() {
             return switch (failure) {
-                case null -> new CallResult.Answered(Objects.requireNonNullElse(results, List.of()));
-                case NO_ANSWER -> new CallResult.NoAnswer(why);
+                case null -> new CallResult.Responded(Objects.requireNonNullElse(results, List.of()));
+                case NO_ANSWER -> new CallResult.NoResponse(why);
                 case NOT_REACHED -> new CallResult.NotReached(why);
                 case NOT_CALLED -> new CallResult.NotCalled(why);
             };

@@ -2,8 +2,8 @@ package dev.concordat.coordinator.dispatch.poll;
 
 import dev.concordat.coordinator.dispatch.BranchKey;
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
 import dev.concordat.coordinator.dispatch.Gateway;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.runtime.StateView;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.protocol.BranchCall;
@@ -51,29 +51,29 @@ final class RoutingGateway implements Gateway {
     }
 
     @Override
-    public CallResult post(Callback callback) {
-        if (!callback.baseUrl().startsWith(Instance.POLL_SCHEME)) {
-            return callbacks.post(callback);
+    public CallResult post(ParticipantCall participantCall) {
+        if (!participantCall.address().startsWith(Instance.POLL_SCHEME)) {
+            return callbacks.post(participantCall);
         }
-        Set<String> foreign = foreignDatabases(callback.baseUrl());
+        Set<String> foreign = foreignDatabases(participantCall.address());
         List<BranchCall> calls = new ArrayList<>();
         List<BranchResult> results = new ArrayList<>();
-        for (BranchKey key : callback.branches()) {
+        for (BranchKey key : participantCall.branches()) {
             String branch = key.branch().value();
             if (foreign.contains(branch.substring(branch.lastIndexOf('.') + 1))) {
                 results.add(new BranchResult(
                         key.transaction().value(), branch, CommitResult.RETRY.wireName(), FOREIGN_DATABASE_DETAIL));
             } else {
-                TraceParent trace = callback.traces().get(key.transaction());
+                TraceParent trace = participantCall.traces().get(key.transaction());
                 calls.add(new BranchCall(key.transaction().value(), branch, trace == null ? null : trace.toString()));
             }
         }
         CallResult result = calls.isEmpty()
-                ? new CallResult.Answered(List.of())
-                : deliver(callback.withMaxTimeout(maxTimeout), calls);
-        if (result instanceof CallResult.Answered answered && !results.isEmpty()) {
-            results.addAll(answered.results());
-            return new CallResult.Answered(results);
+                ? new CallResult.Responded(List.of())
+                : deliver(participantCall.withMaxTimeout(maxTimeout), calls);
+        if (result instanceof CallResult.Responded responded && !results.isEmpty()) {
+            results.addAll(responded.results());
+            return new CallResult.Responded(results);
         }
         return result;
     }
@@ -95,12 +95,17 @@ final class RoutingGateway implements Gateway {
         return own.isEmpty() ? Set.of() : others;
     }
 
-    private CallResult deliver(Callback callback, List<BranchCall> calls) {
+    private CallResult deliver(ParticipantCall participantCall, List<BranchCall> calls) {
         PollOrder order = new PollOrder(
-                idPrefix + sequence.incrementAndGet(), callback.verb().path(), cluster, calls, callback.instance());
+                idPrefix + sequence.incrementAndGet(),
+                participantCall.verb().path(),
+                cluster,
+                calls,
+                participantCall.instance());
         try {
             ChannelRequest.Response response = leader.send(
-                    ChannelRequest.order(callback.baseUrl(), order, callback.timeout()), callback.timeout());
+                    ChannelRequest.order(participantCall.address(), order, participantCall.timeout()),
+                    participantCall.timeout());
             return response == null ? new CallResult.NotCalled("no leader could be reached") : response.result();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

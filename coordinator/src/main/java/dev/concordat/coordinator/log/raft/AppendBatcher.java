@@ -73,7 +73,7 @@ final class AppendBatcher {
         this.executor = executor;
     }
 
-    private record QueuedRequest(RaftClientRequest request, CompletableFuture<RaftClientReply> respond) {
+    private record QueuedRequest(RaftClientRequest request, CompletableFuture<RaftClientReply> response) {
 
         int bytes() {
             return request.getMessage().getContent().size();
@@ -208,11 +208,11 @@ final class AppendBatcher {
 
     private static void complete(QueuedRequest queued, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply == null) {
-            queued.respond()
+            queued.response()
                     .completeExceptionally(failure == null ? new IOException("the log returned no response") : failure);
             return;
         }
-        queued.respond()
+        queued.response()
                 .complete(RaftClientReply.newBuilder()
                         .setRequest(queued.request())
                         .setSuccess(reply.isSuccess())

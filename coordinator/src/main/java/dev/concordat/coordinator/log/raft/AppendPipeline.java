@@ -10,7 +10,10 @@ import java.util.concurrent.Executors;
  * @param executor runs the tasks that wait for an entry
  */
 record AppendPipeline(
-        LocalAppends local, AppendBatcher batcher, ForwardingTracker forwarders, ExecutorService executor) {
+        LocalAppends localAppends,
+        AppendBatcher batcher,
+        ForwardingTracker forwardingTracker,
+        ExecutorService executor) {
 
     static AppendPipeline of(RaftOptions options, long incarnation, Replica replica) {
         ExecutorService executor = Executors.newThreadPerTaskExecutor(

@@ -47,7 +47,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     private final EntryPreprocessor entryPreprocessor;
     private final Halt halt;
     private final SnapshotFiles files = new SnapshotFiles();
-    private final SnapshotWriter snapshots = new SnapshotWriter(files, this::pointToWrite);
+    private final SnapshotWriter snapshots = new SnapshotWriter(files, this::checkpointToWrite);
     /** Ensures that one thread at a time drives the replica, because Ratis reports lost leadership on any thread. */
     private final ReentrantLock replicaLock = new ReentrantLock();
 
@@ -92,7 +92,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     }
 
     /** Waits until no entry is half applied, because the snapshot must contain every entry that has been replied to. */
-    private SnapshotWriter.Checkpoint pointToWrite() {
+    private SnapshotWriter.Checkpoint checkpointToWrite() {
         SnapshotWriter.Checkpoint current;
         replicaLock.lock();
         try {

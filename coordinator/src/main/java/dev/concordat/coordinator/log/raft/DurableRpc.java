@@ -54,7 +54,7 @@ final class DurableRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-            return new EagerCommitAppender(server, leader, follower, pipeline.forwarders());
+            return new EagerCommitAppender(server, leader, follower, pipeline.forwardingTracker());
         }
 
         @Override

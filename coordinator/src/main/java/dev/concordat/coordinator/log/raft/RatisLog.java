@@ -83,15 +83,15 @@ public final class RatisLog implements ReplicatedLog {
             AppendPipeline pipeline,
             MembershipCheck membershipCheck,
             WatchdogContext watchdogContext) {
-        this.forwardingTracker = pipeline.forwarders();
+        this.forwardingTracker = pipeline.forwardingTracker();
         this.executor = pipeline.executor();
         this.server = server;
         this.gate = pipeline.batcher().gate();
         this.vitals = watchdogContext.vitals();
         this.machine = machine;
         this.replica = replica;
-        this.sender = new EntrySender(server, division, pipeline.local(), pipeline.batcher(), transport);
-        this.appender = new RetryingAppender(replica, pipeline.local(), sender, options.timing());
+        this.sender = new EntrySender(server, division, pipeline.localAppends(), pipeline.batcher(), transport);
+        this.appender = new RetryingAppender(replica, pipeline.localAppends(), sender, options.timing());
         this.reader =
                 new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
@@ -141,8 +141,8 @@ public final class RatisLog implements ReplicatedLog {
         long incarnation = new SecureRandom().nextLong();
         Replica replica = new Replica(options.node(), incarnation, observers);
         AppendPipeline pipeline = AppendPipeline.of(options, incarnation, replica);
-        EntryPreprocessor entryPreprocessor =
-                new EntryPreprocessor(options.clock(), vitals, pipeline.local(), replica, pipeline.forwarders());
+        EntryPreprocessor entryPreprocessor = new EntryPreprocessor(
+                options.clock(), vitals, pipeline.localAppends(), replica, pipeline.forwardingTracker());
         CoordinatorStateMachine machine = new CoordinatorStateMachine(replica, entryPreprocessor, halt);
         try {
             NodeIdentity identity = new NodeIdentity(options);
@@ -167,7 +167,8 @@ public final class RatisLog implements ReplicatedLog {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw new LogStartException(
-                    "the log of node " + options.node() + " in " + options.raftDir() + " cannot be opened: " + root(e)
+                    "the log of node " + options.node() + " in " + options.raftDir() + " cannot be opened: "
+                            + rootCause(e)
                             + ". If the disk is faulty, fix it and start again: the log may be intact. A damaged log is"
                             + " never repaired in place: while a majority of the other nodes is running, remove this"
                             + " node and add it under a new concordat.node-id with an empty concordat.data-dir.",
@@ -175,8 +176,8 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    private static Throwable root(Throwable e) {
-        return e.getCause() == null ? e : root(e.getCause());
+    private static Throwable rootCause(Throwable e) {
+        return e.getCause() == null ? e : rootCause(e.getCause());
     }
 
     @Override
@@ -189,7 +190,7 @@ public final class RatisLog implements ReplicatedLog {
         return appendOn(Runnable::run, commands);
     }
 
-    private CompletableFuture<List<Reply>> appendOn(Executor thread, List<Command> commands) {
+    private CompletableFuture<List<Reply>> appendOn(Executor appendExecutor, List<Command> commands) {
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("an entry has at least one command");
         }
@@ -202,7 +203,7 @@ public final class RatisLog implements ReplicatedLog {
         }
         List<Command> copy = List.copyOf(commands);
         try {
-            return CompletableFuture.supplyAsync(() -> appender.append(copy), thread)
+            return CompletableFuture.supplyAsync(() -> appender.append(copy), appendExecutor)
                     .whenComplete((replies, failure) -> inFlight.release());
         } catch (RejectedExecutionException closedMeanwhile) {
             inFlight.release();

@@ -260,7 +260,7 @@ final class RatisMembership implements ClusterMembership {
         }
 
         private @Nullable MembershipChange tryTransfer(RaftAdminClient admin, RaftPeer leader, String to) {
-                        // A transfer that times out can still complete.
+            // A transfer that times out can still complete.
             changed = true;
             try {
                 admin.transferLeadership(leader, to, TRANSFER_TIMEOUT);

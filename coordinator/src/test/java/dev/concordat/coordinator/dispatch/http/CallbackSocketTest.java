@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.dispatch.BranchKey;
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchId;
@@ -59,14 +59,14 @@ class CallbackSocketTest {
     private CallResult call() {
         Thread.ofVirtual().start(request);
         String baseUrl = "http://127.0.0.1:" + listening.getLocalPort();
-        return gateway.post(new Callback(
+        return gateway.post(new ParticipantCall(
                 baseUrl, null, Verb.COMMIT, List.of(KEY), Map.of(KEY.transaction(), TRACE), Duration.ofSeconds(20)));
     }
 
     @Test
     void droppedPlainConnectionIsNoResponseAndMentionsNoCertificate() {
         assertThat(call())
-                .isInstanceOfSatisfying(CallResult.NoAnswer.class, noResponse -> assertThat(noResponse.reason())
+                .isInstanceOfSatisfying(CallResult.NoResponse.class, noResponse -> assertThat(noResponse.reason())
                         .startsWith("the connection broke")
                         .doesNotContain("certificate"));
     }

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.dispatch.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.dispatch.Verb;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class FlightRecordingGatewayTest {
     @Test
     void recordsACallWithItsDurationAndResult() throws IOException {
         Path file = directory.resolve("recording.jfr");
-        FlightRecordingGateway gateway = new FlightRecordingGateway(callback -> {
+        FlightRecordingGateway gateway = new FlightRecordingGateway(participantCall -> {
             // The test measures the call's duration.
             LockSupport.parkNanos(CALL.toNanos());
             return new CallResult.NotReached("nobody is there");
@@ -37,7 +37,7 @@ class FlightRecordingGatewayTest {
         try (Recording recording = new Recording()) {
             recording.enable("dev.concordat.Callback").withoutThreshold();
             recording.start();
-            gateway.post(new Callback(ADDRESS, null, Verb.COMMIT, List.of(), Map.of(), Duration.ofSeconds(1)));
+            gateway.post(new ParticipantCall(ADDRESS, null, Verb.COMMIT, List.of(), Map.of(), Duration.ofSeconds(1)));
             recording.dump(file);
         }
 

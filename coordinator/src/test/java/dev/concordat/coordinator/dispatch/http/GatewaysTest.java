@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.dispatch.BranchKey;
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
 import dev.concordat.coordinator.dispatch.Gateway;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchId;
@@ -73,7 +73,7 @@ class GatewaysTest {
 
     private CallResult post(Gateway gateway, Duration timeout) {
         String baseUrl = "http://127.0.0.1:" + server.getAddress().getPort();
-        return gateway.post(new Callback(baseUrl, null, Verb.COMMIT, List.of(KEY), Map.of(), timeout));
+        return gateway.post(new ParticipantCall(baseUrl, null, Verb.COMMIT, List.of(KEY), Map.of(), timeout));
     }
 
     @Test
@@ -82,9 +82,9 @@ class GatewaysTest {
         try (ConnectionPool pool = configuration.deliveryConnections(settings, allowed)) {
             Gateway gateway = configuration.deliveryCallbacks(pool, settings, allowed);
 
-            assertThat(post(gateway, LONG)).isEqualTo(new CallResult.NoAnswer("no answer within PT0.3S"));
+            assertThat(post(gateway, LONG)).isEqualTo(new CallResult.NoResponse("no answer within PT0.3S"));
             assertThat(post(gateway, Duration.ofMillis(200)))
-                    .isEqualTo(new CallResult.NoAnswer("no answer within PT0.2S"));
+                    .isEqualTo(new CallResult.NoResponse("no answer within PT0.2S"));
         }
     }
 
@@ -95,7 +95,7 @@ class GatewaysTest {
             Gateway gateway = configuration.votingCallbacks(pool, settings, allowed);
 
             assertThat(post(gateway, Duration.ofSeconds(1)))
-                    .isEqualTo(new CallResult.NoAnswer("no answer within PT1S"));
+                    .isEqualTo(new CallResult.NoResponse("no answer within PT1S"));
         }
     }
 

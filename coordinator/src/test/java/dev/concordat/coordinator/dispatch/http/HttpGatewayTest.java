@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.dispatch.BranchKey;
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchId;
@@ -101,7 +101,7 @@ class HttpGatewayTest {
         response = problem(409, "application/problem+json", body);
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409: Foreign cluster: it belongs to? a"));
         response = problem(503, "application/problem+json;charset=utf-8", "{\"detail\":\"full\"}");
-        assertThat(post("")).isEqualTo(new CallResult.NoAnswer("status 503: full"));
+        assertThat(post("")).isEqualTo(new CallResult.NoResponse("status 503: full"));
     }
 
     @ParameterizedTest
@@ -124,9 +124,10 @@ class HttpGatewayTest {
     void postsTheBranchesAndReadsTheResults() {
         CallResult result = post("/base/");
 
-        assertThat(result).isInstanceOfSatisfying(CallResult.Answered.class, answered -> assertThat(answered.results())
-                .singleElement()
-                .satisfies(each -> assertThat(each.result()).isEqualTo("done")));
+        assertThat(result)
+                .isInstanceOfSatisfying(CallResult.Responded.class, responded -> assertThat(responded.results())
+                        .singleElement()
+                        .satisfies(each -> assertThat(each.result()).isEqualTo("done")));
         assertThat(received)
                 .containsExactly("POST /base/commit Bearer secret {\"coordinator\":\"cluster-1\",\"branches\":"
                         + "[{\"transaction\":\"" + ID + "\",\"branch\":\"1\"}]}");
@@ -156,7 +157,7 @@ class HttpGatewayTest {
     void gatewayErrorCountsAsNoResponse(int status) {
         response = exchange -> write(exchange, status, DONE);
 
-        assertThat(post("")).isEqualTo(new CallResult.NoAnswer("status " + status));
+        assertThat(post("")).isEqualTo(new CallResult.NoResponse("status " + status));
     }
 
     @ParameterizedTest
@@ -191,14 +192,14 @@ class HttpGatewayTest {
     void readsAResponseOfExactlyTheMaximumSize() {
         response = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes() - DONE.length()) + DONE);
 
-        assertThat(post("")).isInstanceOf(CallResult.Answered.class);
+        assertThat(post("")).isInstanceOf(CallResult.Responded.class);
     }
 
     @Test
     void timeoutCountsAsNoResponse() {
         response = exchange -> hang();
 
-        assertThat(call(base(), SHORT)).isInstanceOf(CallResult.NoAnswer.class);
+        assertThat(call(base(), SHORT)).isInstanceOf(CallResult.NoResponse.class);
     }
 
     @Test
@@ -215,7 +216,7 @@ class HttpGatewayTest {
 
         // On a busy machine, even the start of the response may not have arrived.
         assertThat(call(base(), SHORT))
-                .isInstanceOfSatisfying(CallResult.NoAnswer.class, nothing -> assertThat(nothing.reason())
+                .isInstanceOfSatisfying(CallResult.NoResponse.class, nothing -> assertThat(nothing.reason())
                         .matches("no (complete )?answer within PT0.3S"));
     }
 
@@ -246,7 +247,7 @@ class HttpGatewayTest {
         caller.interrupt();
 
         await().atMost(Duration.ofSeconds(10)).until(() -> result.get() != null);
-        assertThat(result.get()).isInstanceOf(CallResult.NoAnswer.class);
+        assertThat(result.get()).isInstanceOf(CallResult.NoResponse.class);
     }
 
     @Test
@@ -280,7 +281,7 @@ class HttpGatewayTest {
 
     private CallResult call(String baseUrl, Duration timeout) {
         BranchKey key = new BranchKey(new TransactionId(ID), new BranchId("1"));
-        return gateway.post(new Callback(baseUrl, null, Verb.COMMIT, List.of(key), Map.of(), timeout));
+        return gateway.post(new ParticipantCall(baseUrl, null, Verb.COMMIT, List.of(key), Map.of(), timeout));
     }
 
     private String base() {

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.concordat.coordinator.dispatch.BranchKey;
 import dev.concordat.coordinator.dispatch.CallResult;
-import dev.concordat.coordinator.dispatch.Callback;
+import dev.concordat.coordinator.dispatch.ParticipantCall;
 import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.protocol.BranchId;
@@ -95,7 +95,7 @@ class TlsGatewayTest {
     private CallResult post(ConnectionPool pool) {
         BranchKey key = new BranchKey(new TransactionId("01ARZ3NDEKTSV4RRFFQ69G5FAV"), new BranchId("1"));
         return new HttpGateway(pool, settings, allowed, HttpGatewayConfiguration.json())
-                .post(new Callback(
+                .post(new ParticipantCall(
                         "https://127.0.0.1:" + participant.getAddress().getPort(),
                         null,
                         Verb.COMMIT,
@@ -106,7 +106,7 @@ class TlsGatewayTest {
 
     @Test
     void theParticipantSeesTheCertificateOfItsCoordinator() throws IOException {
-        assertThat(post()).isEqualTo(new CallResult.Answered(List.of()));
+        assertThat(post()).isEqualTo(new CallResult.Responded(List.of()));
 
         assertThat(callers).containsExactly("CN=coordinator");
     }
@@ -118,10 +118,10 @@ class TlsGatewayTest {
     @Test
     void participantRejectsAClientWithoutACertificateOfTheCoordinatorCa() throws IOException {
         own.set(IMPOSTOR.issue("coordinator").sslContext(SERVICES));
-        assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoAnswer.class);
+        assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoResponse.class);
 
         own.set(TlsIdentity.anonymousSslContext(SERVICES));
-        assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoAnswer.class);
+        assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoResponse.class);
 
         assertThat(callers).isEmpty();
     }

@@ -40,7 +40,7 @@ class ChannelTest {
         assertThat(poll).isCompletedWithValue(new PollResponse(order("a")));
         assertThat(result).isNotDone();
         assertThat(report(0, "a", 2)).isNotDone();
-        assertThat(result).isCompletedWithValue(new CallResult.Answered(DONE));
+        assertThat(result).isCompletedWithValue(new CallResult.Responded(DONE));
     }
 
     @Test
@@ -122,7 +122,7 @@ class ChannelTest {
         channel.onDisconnected(null, Channel.PROBE_MILLIS);
         channel.check(Channel.PROBE_MILLIS + Channel.RECONNECT_MILLIS);
 
-        assertThat(result.getNow(null)).isInstanceOf(CallResult.NoAnswer.class);
+        assertThat(result.getNow(null)).isInstanceOf(CallResult.NoResponse.class);
     }
 
     @Test
@@ -144,7 +144,7 @@ class ChannelTest {
         assertThat(queued).isNotDone();
 
         channel.check(WITHIN.toMillis());
-        assertThat(List.of(taken.join(), queued.join())).hasOnlyElementsOfType(CallResult.NoAnswer.class);
+        assertThat(List.of(taken.join(), queued.join())).hasOnlyElementsOfType(CallResult.NoResponse.class);
         assertThat(channel.isEmpty()).isTrue();
     }
 

@@ -65,7 +65,7 @@ class OpenPollsTest {
                         full.poll(request(null), false, () -> false).order()));
         assertThatThrownBy(() -> full.poll(request("a"), false, () -> false)).isInstanceOf(OverloadedException.class);
 
-        assertThat(result.get()).contains(new CallResult.Answered(List.of()));
+        assertThat(result.get()).contains(new CallResult.Responded(List.of()));
     }
 
     @Test

@@ -26,7 +26,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
     private final Supplier<LenientCall> opener;
     private final LenientCall first;
-    private final List<Attempt> attempts = new ArrayList<>();
+    private final List<AttemptTracer> attempts = new ArrayList<>();
     private @Nullable BranchRefusedException refusal;
     private boolean closed;
 
@@ -38,18 +38,18 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-        return new Attempt(info.isTransparentRetry());
+        return new AttemptTracer(info.isTransparentRetry());
     }
 
-    private synchronized Map<String, String> open(Attempt attempt) {
+    private synchronized Map<String, String> open(AttemptTracer attemptTracer) {
         if (!closed) {
             try {
                 if (!attempts.isEmpty()) {
-                    attempt.call = opener.get();
-                    attempts.get(attempts.size() - 1).unprocessed = attempt.transparentRetry;
+                    attemptTracer.call = opener.get();
+                    attempts.get(attempts.size() - 1).unprocessed = attemptTracer.transparentRetry;
                 }
-                attempts.add(attempt);
-                return attempt.call.headers();
+                attempts.add(attemptTracer);
+                return attemptTracer.call.headers();
             } catch (BranchRefusedException e) {
                 refusal = e;
             }
@@ -66,22 +66,22 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
             int code = GrpcMapping.httpStatus(status);
             respond(first, code == FAILED ? Problem.UNAVAILABLE : code, fromParticipant, trailers);
         }
-        Optional<Attempt> winner = refusal == null ? winner(status, trailers) : Optional.empty();
-        for (Attempt attempt : attempts) {
-            Metadata received = attempt.trailers;
-            Status own = attempt.status;
+        Optional<AttemptTracer> winner = refusal == null ? winner(status, trailers) : Optional.empty();
+        for (AttemptTracer attemptTracer : attempts) {
+            Metadata received = attemptTracer.trailers;
+            Status own = attemptTracer.status;
             if (received != null) {
-                boolean won = winner.equals(Optional.of(attempt));
+                boolean won = winner.equals(Optional.of(attemptTracer));
                 boolean discarded = own.isOk() && !(status.isOk() && won);
                 respond(
-                        attempt.call,
+                        attemptTracer.call,
                         discarded ? FAILED : GrpcMapping.httpStatus(own),
                         fromParticipant && won,
                         received);
-            } else if (attempt.unprocessed || (winner.isPresent() && own.getCode() == Status.Code.CANCELLED)) {
-                attempt.call.abandon();
+            } else if (attemptTracer.unprocessed || (winner.isPresent() && own.getCode() == Status.Code.CANCELLED)) {
+                attemptTracer.call.abandon();
             } else {
-                attempt.call.onNoResponse((own.getCode() == Status.Code.CANCELLED ? status : own)
+                attemptTracer.call.onNoResponse((own.getCode() == Status.Code.CANCELLED ? status : own)
                         .getCode()
                         .name());
             }
@@ -95,12 +95,12 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
     }
 
     /** Falls back to the last success, in case another interceptor has replaced the trailers. */
-    private Optional<Attempt> winner(Status status, Metadata trailers) {
+    private Optional<AttemptTracer> winner(Status status, Metadata trailers) {
         return attempts.stream()
-                .filter(attempt -> attempt.isSourceOf(trailers))
+                .filter(attemptTracer -> attemptTracer.isSourceOf(trailers))
                 .findFirst()
                 .or(() -> attempts.stream()
-                        .filter(attempt -> status.isOk() && attempt.status.isOk())
+                        .filter(attemptTracer -> status.isOk() && attemptTracer.status.isOk())
                         .reduce((earlier, later) -> later));
     }
 
@@ -112,7 +112,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         }
     }
 
-    private final class Attempt extends ClientStreamTracer {
+    private final class AttemptTracer extends ClientStreamTracer {
         private final boolean transparentRetry;
         private LenientCall call = first;
         /** Whether gRPC knows that the server's application never saw this attempt. */
@@ -123,7 +123,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         /** An attempt that is still open when its call closes is being canceled. */
         private volatile Status status = Status.CANCELLED;
 
-        Attempt(boolean transparentRetry) {
+        AttemptTracer(boolean transparentRetry) {
             this.transparentRetry = transparentRetry;
         }
 

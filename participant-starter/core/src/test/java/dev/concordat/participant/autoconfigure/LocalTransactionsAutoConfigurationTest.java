@@ -66,7 +66,7 @@ class LocalTransactionsAutoConfigurationTest {
             new TransactionTemplate(manager).executeWithoutResult(status -> status.setRollbackOnly());
         }
         scope.branches().seal();
-        return scope.branches().rollbackOnly().map(AbortCause::reason);
+        return scope.branches().rollbackCause().map(AbortCause::reason);
     }
 
     @Test

@@ -45,14 +45,14 @@ final class BoundTransaction implements AutoCloseable {
 
     /** Returns the names of the branches that a commit would list now; empty if the conclusion is not a commit. */
     List<String> committed() {
-        return registry.completionIntent() instanceof CompletionIntent.Commit commit
+        return registry.sealForCompletion() instanceof CompletionIntent.Commit commit
                 ? commit.branches().stream().map(BranchRequest::branch).toList()
                 : List.of();
     }
 
     /** Returns the reason why the transaction is rollback-only. */
     String abortCause() {
-        return registry.rollbackOnly().map(AbortCause::reason).orElse("none");
+        return registry.rollbackCause().map(AbortCause::reason).orElse("none");
     }
 
     @Override

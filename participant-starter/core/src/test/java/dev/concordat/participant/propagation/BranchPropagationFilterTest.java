@@ -92,7 +92,7 @@ class BranchPropagationFilterTest {
                         .block(WAIT_LIMIT))
                 .hasRootCauseMessage("reset");
 
-        assertThat(boundTransaction.registry.rollbackOnly())
+        assertThat(boundTransaction.registry.rollbackCause())
                 .hasValueSatisfying(
                         abortCause -> assertThat(abortCause.detail()).endsWith("IOException"));
     }

@@ -47,7 +47,7 @@ class OutgoingCallTest {
     void theBranchesOfAnErrorAreLeftOut(int status) {
         call.recordVotes(status, List.of(BoundTransaction.votes("1")));
 
-        assertThat(boundTransaction.registry.completionIntent())
+        assertThat(boundTransaction.registry.sealForCompletion())
                 .isInstanceOfSatisfying(
                         CompletionIntent.NothingToCommit.class, nothingToCommit -> assertThat(nothingToCommit.leftOut())
                                 .extracting(BranchRequest::branch)
@@ -92,7 +92,7 @@ class OutgoingCallTest {
 
         call.recordVotes(200, List.of("!"));
 
-        assertThat(boundTransaction.registry.rollbackOnly().map(AbortCause::reason))
+        assertThat(boundTransaction.registry.rollbackCause().map(AbortCause::reason))
                 .contains("malformed-answer");
         assertThat(boundTransaction.registry.branchesToAbort())
                 .containsExactly(new BranchRequest("1", "hotel", null, null));
@@ -111,7 +111,7 @@ class OutgoingCallTest {
 
         call.onNoResponse("ConnectException");
 
-        assertThat(boundTransaction.registry.rollbackOnly())
+        assertThat(boundTransaction.registry.rollbackCause())
                 .contains(new AbortCause("lost-call", "no response from http://localhost/rooms: ConnectException"));
         assertThat(boundTransaction.registry.branchesToAbort())
                 .containsExactly(new BranchRequest("1", "hotel", null, null));
@@ -166,7 +166,7 @@ class OutgoingCallTest {
     void badGatewayNamesTheHeaderSizeLimit() {
         call.recordVotes(502, null);
 
-        assertThat(boundTransaction.registry.rollbackOnly().orElseThrow().detail())
+        assertThat(boundTransaction.registry.rollbackCause().orElseThrow().detail())
                 .contains("4 KiB", "proxy_buffer_size");
         assertThat(boundTransaction.scope.hint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
     }
@@ -177,7 +177,7 @@ class OutgoingCallTest {
     void readOnlyItemIsEquivalentToAnEmptyList(int status) {
         call.recordVotes(status, List.of("\"1\";participant=\"hotel\";vote=read-only"));
 
-        assertThat(boundTransaction.registry.completionIntent())
+        assertThat(boundTransaction.registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
     }
 
@@ -185,7 +185,7 @@ class OutgoingCallTest {
     void missingHeaderIsExplainedWithTheCostOfExcludingTheHost() {
         call.recordVotes(200, null);
 
-        assertThat(boundTransaction.registry.rollbackOnly().orElseThrow().detail())
+        assertThat(boundTransaction.registry.rollbackCause().orElseThrow().detail())
                 .contains("read-only item", "gives up atomicity");
     }
 }

@@ -51,7 +51,7 @@ class OutgoingCallsTest {
             new Thread(call, "started-inside").start();
 
             assertThatThrownBy(call::get).hasCauseInstanceOf(StrayThreadException.class);
-            assertThat(scope.branches().rollbackOnly()).isPresent();
+            assertThat(scope.branches().rollbackCause()).isPresent();
         } finally {
             binding.close();
         }
@@ -65,7 +65,7 @@ class OutgoingCallsTest {
             new Thread(call, "started-inside").start();
 
             assertThat(call.get()).containsInstanceOf(ReadOnlyCall.class);
-            assertThat(scope.branches().rollbackOnly()).isEmpty();
+            assertThat(scope.branches().rollbackCause()).isEmpty();
         } finally {
             binding.close();
         }

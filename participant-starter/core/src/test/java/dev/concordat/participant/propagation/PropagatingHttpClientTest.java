@@ -118,7 +118,7 @@ class PropagatingHttpClientTest {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         pending.completeExceptionally(new IOException("reset"));
 
-        assertThat(boundTransaction.registry.rollbackOnly())
+        assertThat(boundTransaction.registry.rollbackCause())
                 .hasValueSatisfying(
                         abortCause -> assertThat(abortCause.detail()).endsWith("IOException"));
     }
@@ -128,7 +128,7 @@ class PropagatingHttpClientTest {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         pending.complete(null);
 
-        assertThat(boundTransaction.registry.rollbackOnly())
+        assertThat(boundTransaction.registry.rollbackCause())
                 .hasValueSatisfying(
                         abortCause -> assertThat(abortCause.detail()).endsWith("no response"));
     }

@@ -104,7 +104,7 @@ class InterceptorChainTest {
     }
 
     private List<String> committedBranches() {
-        return ((CompletionIntent.Commit) registry.completionIntent())
+        return ((CompletionIntent.Commit) registry.sealForCompletion())
                 .branches().stream().map(BranchRequest::branch).toList();
     }
 }

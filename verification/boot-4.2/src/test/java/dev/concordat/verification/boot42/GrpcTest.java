@@ -503,9 +503,9 @@ class GrpcTest {
         BranchScope.Binding binding = read.bind();
         try {
             assertThat(call(alternatingWith(holding), "ping")).isEqualTo("pong");
-            assertThat(read.branches().rollbackOnly()).isEmpty();
+            assertThat(read.branches().rollbackCause()).isEmpty();
             assertThatThrownBy(() -> call(channel, "ping")).hasMessageContaining("held-elsewhere");
-            assertThat(read.branches().rollbackOnly()).isPresent();
+            assertThat(read.branches().rollbackCause()).isPresent();
         } finally {
             binding.close();
         }

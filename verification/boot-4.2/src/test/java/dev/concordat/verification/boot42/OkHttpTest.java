@@ -137,7 +137,7 @@ class OkHttpTest {
     @Test
     void aBrokenConnectionIsALostCall() {
         assertThatThrownBy(call(client, "/broken")::execute).isInstanceOf(IOException.class);
-        assertThat(registry.rollbackOnly()).map(AbortCause::reason).hasValue("lost-call");
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("lost-call");
     }
 
     @ParameterizedTest
@@ -145,14 +145,14 @@ class OkHttpTest {
     void aProxysErrorForAParticipantIsALostCall(int status) throws IOException {
         call(client, "/votes/200").execute().close();
         call(client, "/plain/" + status).execute().close();
-        assertThat(registry.rollbackOnly()).map(AbortCause::reason).hasValue("lost-call");
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("lost-call");
     }
 
     @ParameterizedTest
     @CsvSource({"200, no-participant", "303, lost-call", "500, lost-call"})
     void aProxyThatRemovesTheBranchListAborts(int status, String reason) throws IOException {
         call(client, "/stripped/" + status).execute().close();
-        assertThat(registry.rollbackOnly()).map(AbortCause::reason).hasValue(reason);
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue(reason);
     }
 
     @Test
@@ -188,7 +188,7 @@ class OkHttpTest {
         BranchScope.Binding reading = read.bind();
         try {
             callThroughFeign("stock", "/snapshot/200");
-            assertThat(read.branches().rollbackOnly()).isEmpty();
+            assertThat(read.branches().rollbackCause()).isEmpty();
             assertThatThrownBy(() -> callThroughFeign("stock", "/plain/200")).hasMessageContaining("did not confirm");
         } finally {
             reading.close();
@@ -223,7 +223,7 @@ class OkHttpTest {
     private void assertCommits(int branches) {
         scope.awaitTasks();
         registry.seal();
-        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.workCount()).isEqualTo(branches);
     }
 

@@ -10,7 +10,7 @@ class CallbackIT {
 
     @Test
     void banksRejectWorkThatArrivesAfterTheAbort(Sample sample) {
-        long before = sample.books().balance(0, 41);
+        long before = sample.ledgers().balance(0, 41);
         RawInitiator initiator = new RawInitiator(sample);
         assertThat(initiator.abortAt(0).status()).isEqualTo(200);
         sample.assertOutcome(initiator.transaction(), "aborted");
@@ -20,12 +20,12 @@ class CallbackIT {
 
         assertThat(initiator.commitAt(1).slug()).isEqualTo("transaction-aborted");
         sample.assertSettled();
-        assertThat(sample.books().balance(0, 41)).isEqualTo(before);
+        assertThat(sample.ledgers().balance(0, 41)).isEqualTo(before);
     }
 
     @Test
     void commitRepeatedOnAnotherNodeReturnsTheSameDecision(Sample sample) {
-        long before = sample.books().balance(0, 42);
+        long before = sample.ledgers().balance(0, 42);
         RawInitiator initiator = new RawInitiator(sample);
         assertThat(initiator.debitAtBankA(42, "10.00").status()).isEqualTo(204);
         assertThat(initiator.creditAtBankB(42, "10.00").status()).isEqualTo(204);
@@ -41,12 +41,12 @@ class CallbackIT {
         assertThat(third.json().path("decidedAt")).isEqualTo(first.json().path("decidedAt"));
         assertThat(initiator.abortAt(1).slug()).isEqualTo("transaction-committed");
         sample.assertSettled();
-        assertThat(sample.books().balance(0, 42)).isEqualTo(before - 1000);
+        assertThat(sample.ledgers().balance(0, 42)).isEqualTo(before - 1000);
     }
 
     @Test
     void duplicateAndLateCallbacksChangeNothing(Sample sample) {
-        long before = sample.books().balance(0, 43);
+        long before = sample.ledgers().balance(0, 43);
         RawInitiator initiator = new RawInitiator(sample);
         initiator.debitAtBankA(43, "10.00");
         initiator.creditAtBankB(43, "10.00");
@@ -59,12 +59,12 @@ class CallbackIT {
         assertThat(initiator.debitAtBankA(43, "10.00").status()).isGreaterThanOrEqualTo(400);
 
         sample.assertSettled();
-        assertThat(sample.books().balance(0, 43)).isEqualTo(before - 1000);
+        assertThat(sample.ledgers().balance(0, 43)).isEqualTo(before - 1000);
     }
 
     @Test
     void bankRemembersAbortAndAcknowledgesRepeatedAbort(Sample sample) {
-        long before = sample.books().balance(0, 44);
+        long before = sample.ledgers().balance(0, 44);
         RawInitiator initiator = new RawInitiator(sample);
         initiator.debitAtBankA(44, "10.00");
         assertThat(initiator.abortAt(2).status()).isEqualTo(200);
@@ -75,6 +75,6 @@ class CallbackIT {
         assertThat(RawInitiator.result(initiator.callBankA("commit"))).isEqualTo("hazard");
 
         sample.assertSettled();
-        assertThat(sample.books().balance(0, 44)).isEqualTo(before);
+        assertThat(sample.ledgers().balance(0, 44)).isEqualTo(before);
     }
 }

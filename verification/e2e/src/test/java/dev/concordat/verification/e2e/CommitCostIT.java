@@ -27,7 +27,7 @@ class CommitCostIT {
         String transaction = commit.awaitTransaction();
 
         // The two banks, the transfer record and the idempotency key.
-        assertThat(sample.books().prepared())
+        assertThat(sample.ledgers().prepared())
                 .filteredOn(name -> name.contains(transaction))
                 .hasSize(4);
         assertThat(sample.requestsToCoordinators(transaction)).containsExactly("POST /commit");

@@ -80,7 +80,7 @@ class DailyLimitIT {
 
     private static long debited(Sample sample, int customer) {
         return 2 * 100_000
-                - sample.books().balance(0, customer)
-                - sample.books().balance(1, customer);
+                - sample.ledgers().balance(0, customer)
+                - sample.ledgers().balance(1, customer);
     }
 }

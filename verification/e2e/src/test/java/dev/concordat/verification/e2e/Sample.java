@@ -96,7 +96,7 @@ final class Sample implements AutoCloseable {
         return http;
     }
 
-    BankLedgers books() {
+    BankLedgers ledgers() {
         return stack.ledgers();
     }
 
@@ -170,8 +170,9 @@ final class Sample implements AutoCloseable {
 
     /** Asserts that no branch is in doubt, that money is conserved, and that no transaction is partially applied. */
     void assertSettled() {
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(books().prepared()).isEmpty());
-        assertThat(books().audit().without(withoutRecord).violations()).isEmpty();
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(ledgers().prepared()).isEmpty());
+        assertThat(ledgers().audit().without(withoutRecord).violations()).isEmpty();
     }
 
     /** Asserts that every coordinator eventually reports this status for the transaction. */

@@ -144,7 +144,7 @@ class TransferContractIT {
             assertThat(json.path("conserved").asBoolean()).isTrue();
             assertThat(json.path("prepared").asInt()).isZero();
             assertThat(json.path("transfers").asInt())
-                    .isEqualTo(sample.books().recorded().size());
+                    .isEqualTo(sample.ledgers().recorded().size());
         });
     }
 

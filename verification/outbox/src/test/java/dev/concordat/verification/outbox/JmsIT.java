@@ -175,7 +175,7 @@ class JmsIT {
         BROKER.stop();
         try {
             List.of("1", "2").forEach(text -> work.both(() -> jms.convertAndSend(queue, text)));
-            await().atMost(OutboxCases.PATIENCE)
+            await().atMost(OutboxCases.TIMEOUT)
                     .until(() -> jdbc.sql("select count(last_error) from concordat_outbox")
                                     .query(Integer.class)
                                     .single()
@@ -184,7 +184,7 @@ class JmsIT {
             startBroker();
         }
 
-        await().atMost(OutboxCases.PATIENCE)
+        await().atMost(OutboxCases.TIMEOUT)
                 .until(() -> concordat.publishedMessages().size() == 2);
         assertThat(jms.receiveAndConvert(queue)).isEqualTo("1");
         assertThat(jms.receiveAndConvert(queue)).isEqualTo("2");

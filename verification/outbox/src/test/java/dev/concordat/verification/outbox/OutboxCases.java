@@ -45,7 +45,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Import(OutboxCases.Seats.class)
 abstract class OutboxCases {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final String topic = Kafka.newTopic();
 
@@ -94,7 +94,7 @@ abstract class OutboxCases {
 
     /** Returns the topic's content once the outbox is empty. */
     List<String> delivered() {
-        await().atMost(PATIENCE).until(() -> rows() == 0);
+        await().atMost(TIMEOUT).until(() -> rows() == 0);
         return Kafka.values(topic);
     }
 
@@ -154,7 +154,7 @@ abstract class OutboxCases {
             // The relay has passed the held row once it has published a later one.
             CompletableFuture.runAsync(GlobalTransactionContext.outside(() -> work.both(() -> send("later"))))
                     .join();
-            await().atMost(PATIENCE).pollInSameThread().until(() -> Kafka.values(topic), List.of("later")::equals);
+            await().atMost(TIMEOUT).pollInSameThread().until(() -> Kafka.values(topic), List.of("later")::equals);
         });
 
         assertThat(delivered()).containsExactly("later", "1A");
@@ -247,7 +247,7 @@ abstract class OutboxCases {
             work.local(() -> send("lower id"));
             CompletableFuture.runAsync(GlobalTransactionContext.outside(() -> work.both(() -> send("higher id"))))
                     .join();
-            await().atMost(PATIENCE).pollInSameThread().until(() -> Kafka.values(topic), List.of("higher id")::equals);
+            await().atMost(TIMEOUT).pollInSameThread().until(() -> Kafka.values(topic), List.of("higher id")::equals);
         });
 
         assertThat(delivered()).containsExactly("higher id", "lower id");
@@ -264,7 +264,7 @@ abstract class OutboxCases {
         });
         work.both(() -> kafka.send(small, "b", "b2").join());
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(Kafka.values(small)).containsExactlyInAnyOrder("a1", "b1", "b2");
             assertThat(meters.get("concordat.outbox.backlog").gauge().value()).isEqualTo(2);
             assertThat(meters.get("concordat.outbox.failing").gauge().value()).isOne();
@@ -276,7 +276,7 @@ abstract class OutboxCases {
                 .contains("RecordTooLarge");
 
         jdbc.sql("delete from concordat_outbox where last_error is not null").update();
-        await().atMost(PATIENCE).until(() -> Kafka.values(small).contains("a3"));
+        await().atMost(TIMEOUT).until(() -> Kafka.values(small).contains("a3"));
     }
 
     @Test

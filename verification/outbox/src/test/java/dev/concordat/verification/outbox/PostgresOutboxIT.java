@@ -40,7 +40,7 @@ class PostgresOutboxIT extends OutboxCases {
             send("passes");
         });
 
-        await().atMost(PATIENCE).until(() -> Kafka.values(topic), List.of("passes")::equals);
+        await().atMost(TIMEOUT).until(() -> Kafka.values(topic), List.of("passes")::equals);
         String later = Kafka.create(topic + "-later", Map.of());
         assertThat(delivered()).containsExactly("passes");
         assertThat(Kafka.values(later)).containsExactly("waits");
@@ -97,7 +97,7 @@ class PostgresOutboxIT extends OutboxCases {
         try {
             duringOutage.run();
             assertThat(rows()).isEqualTo(committed.size() - 1);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> meters.get("concordat.outbox.failing").gauge().value() == 1);
         } finally {
             broker.startup();

@@ -113,7 +113,7 @@ class RabbitIT {
                         () -> assertThat(errors()).singleElement().asString().contains("NOT_FOUND"));
 
         admin.declareExchange(new FanoutExchange(queue + "-exchange"));
-        await().atMost(OutboxCases.PATIENCE).until(() -> errors().isEmpty());
+        await().atMost(OutboxCases.TIMEOUT).until(() -> errors().isEmpty());
     }
 
     @Test
@@ -121,7 +121,7 @@ class RabbitIT {
         BROKER.kill();
         try {
             List.of("1", "2").forEach(text -> work.both(() -> rabbit.convertAndSend(queue, text)));
-            await().atMost(OutboxCases.PATIENCE).until(() -> !errors().isEmpty());
+            await().atMost(OutboxCases.TIMEOUT).until(() -> !errors().isEmpty());
         } finally {
             BROKER.start();
         }

@@ -248,7 +248,7 @@ class SendingTransactionIT {
                     .run();
         });
 
-        await().atMost(OutboxCases.PATIENCE)
+        await().atMost(OutboxCases.TIMEOUT)
                 .until(
                         () -> concordat.transactions().get(0).branches().get(0).state(),
                         state -> !state.equals("prepared"));
@@ -260,7 +260,7 @@ class SendingTransactionIT {
         concordat.holdPhaseTwo();
         work.global(() -> rabbit.convertAndSend("held"));
 
-        await().atMost(OutboxCases.PATIENCE)
+        await().atMost(OutboxCases.TIMEOUT)
                 .until(() -> meters.get("concordat.outbox.held").gauge().value() == 1);
         assertThat(meters.get("concordat.outbox.held.age").gauge().value()).isPositive();
         concordat.releasePhaseTwo();
@@ -296,7 +296,7 @@ class SendingTransactionIT {
                 .andExpect(jsonPath("$.retried").value(1));
         mvc.perform(post(endpoint)).andExpect(status().isOk());
 
-        await().atMost(OutboxCases.PATIENCE)
+        await().atMost(OutboxCases.TIMEOUT)
                 .untilAsserted(() -> assertThat(published()).containsExactlyInAnyOrder("c", "d"));
     }
 

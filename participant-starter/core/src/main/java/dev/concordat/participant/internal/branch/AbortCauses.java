@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class AbortCauses {
 
     private @Nullable AbortCause first;
-    private @Nullable AbortCause fatal;
+    private @Nullable AbortCause global;
 
     void add(String reason, String detail) {
         add(new AbortCause(reason, detail));
@@ -19,10 +19,10 @@ final class AbortCauses {
         }
     }
 
-    void addFatal(AbortCause cause) {
+    void addGlobal(AbortCause cause) {
         add(cause);
-        if (fatal == null) {
-            fatal = cause;
+        if (global == null) {
+            global = cause;
         }
     }
 
@@ -30,7 +30,7 @@ final class AbortCauses {
         return Optional.ofNullable(first);
     }
 
-    Optional<AbortCause> fatal() {
-        return Optional.ofNullable(fatal);
+    Optional<AbortCause> global() {
+        return Optional.ofNullable(global);
     }
 }

@@ -14,53 +14,54 @@ import org.jspecify.annotations.Nullable;
 /** Opens and closes one context's branches: assigns their ids, enforces the limits, and rejects both once sealed. Not thread-safe. */
 final class BranchLifecycle {
 
-    private final Set<BranchId> locals = new LinkedHashSet<>();
+    private final Set<BranchId> localBranches = new LinkedHashSet<>();
     private Runnable openListener = () -> {};
     private boolean sealed;
-    private final @Nullable BranchId own;
-    private final BranchIdGenerator names;
+    private final @Nullable BranchId ownBranch;
+    private final BranchIdGenerator idGenerator;
     private final Map<BranchId, RegisteredBranch> branches;
     private final AbortCauses causes;
     private final Supplier<BranchList> list;
 
     BranchLifecycle(
-            @Nullable BranchId own,
-            BranchIdGenerator names,
+            @Nullable BranchId ownBranch,
+            BranchIdGenerator idGenerator,
             Map<BranchId, RegisteredBranch> branches,
             AbortCauses causes,
             Supplier<BranchList> list) {
-        this.own = own;
-        this.names = names;
+        this.ownBranch = ownBranch;
+        this.idGenerator = idGenerator;
         this.branches = branches;
         this.causes = causes;
         this.list = list;
     }
 
-    void onOpen(Runnable action) {
+    void setOpenListener(Runnable action) {
         openListener = action;
     }
 
     BranchId openLocal() {
         // A caller may have chosen an id that would route the outcome to another resource.
-        BranchId branch = open(() -> own != null
-                        && !branches.containsKey(own)
-                        && ResourceTag.nameIn(own).isEmpty()
-                ? own
-                : names.next());
-        locals.add(branch);
+        BranchId branch = open(() -> ownBranch != null
+                        && !branches.containsKey(ownBranch)
+                        && ResourceTag.nameIn(ownBranch).isEmpty()
+                ? ownBranch
+                : idGenerator.next());
+        localBranches.add(branch);
         return branch;
     }
 
-    BranchId openLocalIn(String database) {
-        BranchId branch = open(() -> own != null && !branches.containsKey(BranchIdGenerator.withTag(own, database))
-                ? BranchIdGenerator.withTag(own, database)
-                : BranchIdGenerator.withTag(names.next(), database));
-        locals.add(branch);
+    BranchId openLocalIn(String databaseTag) {
+        BranchId branch =
+                open(() -> ownBranch != null && !branches.containsKey(BranchIdGenerator.withTag(ownBranch, databaseTag))
+                        ? BranchIdGenerator.withTag(ownBranch, databaseTag)
+                        : BranchIdGenerator.withTag(idGenerator.next(), databaseTag));
+        localBranches.add(branch);
         return branch;
     }
 
     BranchId openCall() {
-        return open(names::next);
+        return open(idGenerator::next);
     }
 
     /** Chooses a branch id; throws {@link IllegalArgumentException} if it would be too long. */
@@ -68,7 +69,7 @@ final class BranchLifecycle {
         BranchId next();
     }
 
-    private BranchId open(IdSupplier ids) {
+    private BranchId open(IdSupplier idSupplier) {
         if (sealed) {
             throw new IllegalStateException(
                     "the transaction has already ended in this service, so no more work can join it");
@@ -82,9 +83,9 @@ final class BranchLifecycle {
         }
         BranchId branch;
         try {
-            branch = ids.next();
+            branch = idSupplier.next();
         } catch (IllegalArgumentException tooLong) {
-            throw own == null ? tooLong : exceeded(ExceededLimit.depth(own));
+            throw ownBranch == null ? tooLong : exceeded(ExceededLimit.depth(ownBranch));
         }
         branches.put(branch, new Open());
         openListener.run();
@@ -92,7 +93,7 @@ final class BranchLifecycle {
     }
 
     private IllegalStateException exceeded(AbortCause limit) {
-        causes.addFatal(limit);
+        causes.addGlobal(limit);
         return new IllegalStateException(limit.detail());
     }
 
@@ -116,11 +117,11 @@ final class BranchLifecycle {
     }
 
     boolean isOpenCall(BranchId branch) {
-        return branches.get(branch) instanceof Open && !locals.contains(branch);
+        return branches.get(branch) instanceof Open && !localBranches.contains(branch);
     }
 
     List<BranchId> prepared() {
-        return locals.stream()
+        return localBranches.stream()
                 .filter(branch -> branches.get(branch) instanceof Voted voted && voted.vote() == Vote.PREPARED)
                 .toList();
     }

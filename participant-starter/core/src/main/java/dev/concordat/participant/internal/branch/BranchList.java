@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param self the participant that owns the context
  * @param branches the state of each branch, in order; never modified here
  * @param held the branches that are held open for the context
- * @param calleeLeftOut whether a callee reported that prepared branches may exist which it does not name
+ * @param mayHaveUnnamedBranches whether a callee reported that prepared branches may exist which it does not name
  */
 record BranchList(
-        ParticipantName self, Map<BranchId, RegisteredBranch> branches, HeldBranches held, boolean calleeLeftOut) {
+        ParticipantName self,
+        Map<BranchId, RegisteredBranch> branches,
+        HeldBranches held,
+        boolean mayHaveUnnamedBranches) {
 
     /** Read-only branches in a response are informational, and must not fill its header. */
     private static final int MAX_READ_ONLY_REPORTED = 8;
@@ -146,7 +149,7 @@ record BranchList(
 
     /** Whether a branch may be prepared that this context cannot name. */
     boolean hasUnknownBranches() {
-        return calleeLeftOut || branches.values().stream().anyMatch(Lost.class::isInstance);
+        return mayHaveUnnamedBranches || branches.values().stream().anyMatch(Lost.class::isInstance);
     }
 
     /** Whether a branch may be prepared that a successful response does not list. */
@@ -155,7 +158,7 @@ record BranchList(
     }
 
     private boolean mayBePrepared() {
-        return calleeLeftOut
+        return mayHaveUnnamedBranches
                 || !held.isEmpty()
                 || !held.leftOut().isEmpty()
                 || branches.values().stream()

@@ -82,7 +82,7 @@ public final class BranchRegistry {
 
     /** Sets an action that runs on the opening thread whenever a branch or a call is opened. */
     public synchronized void setOpenListener(Runnable action) {
-        lifecycle.onOpen(action);
+        lifecycle.setOpenListener(action);
     }
 
     /** Counts the work so far that a commit would keep or that was refused. The count never decreases. */
@@ -108,16 +108,16 @@ public final class BranchRegistry {
      * duplicated request that is routed to different databases yields two branches, and the caller lists only the one
      * whose response it received.
      */
-    public synchronized BranchId openLocalIn(String database) {
-        return lifecycle.openLocalIn(database);
+    public synchronized BranchId openLocalIn(String databaseTag) {
+        return lifecycle.openLocalIn(databaseTag);
     }
 
     /**
      * Returns the untagged id that the caller assigned to this branch. The caller could not know the database, so it
      * may have aborted the branch under that id before the branch existed. Empty if this context generated the id.
      */
-    public Optional<BranchId> callerAssignedId(BranchId branch, String database) {
-        return ownBranch().filter(name -> branch.value().equals(name.value() + "." + database));
+    public Optional<BranchId> callerAssignedId(BranchId branch, String databaseTag) {
+        return ownBranch().filter(name -> branch.value().equals(name.value() + "." + databaseTag));
     }
 
     /** Assigns a branch id to a call to another participant. */
@@ -190,7 +190,7 @@ public final class BranchRegistry {
     }
 
     /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
-    public synchronized void recordAbandoned(BranchId branch, LocalWork work) {
+    public synchronized void recordLocalFailure(BranchId branch, LocalWork work) {
         localResults.recordFailure(branch, work);
     }
 
@@ -304,12 +304,12 @@ public final class BranchRegistry {
      * cannot treat this call as failed and commit without it. The first cause is kept.
      */
     public synchronized void setGlobalRollbackOnly(AbortCause cause) {
-        causes.addFatal(cause);
+        causes.addGlobal(cause);
     }
 
     /** Returns the cause that the response must pass to the caller, if {@link #setGlobalRollbackOnly} was called. */
     public synchronized Optional<AbortCause> globalAbortCause() {
-        return causes.fatal();
+        return causes.global();
     }
 
     /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
@@ -318,7 +318,7 @@ public final class BranchRegistry {
     }
 
     /** Returns the reason why the transaction is rollback-only, if it is. */
-    public synchronized Optional<AbortCause> rollbackOnly() {
+    public synchronized Optional<AbortCause> rollbackCause() {
         return causes.first();
     }
 
@@ -356,7 +356,7 @@ public final class BranchRegistry {
     }
 
     /** Seals the registry and returns the header that a participant sends to its caller in a successful response. */
-    public synchronized BranchesHeader report() {
+    public synchronized BranchesHeader sealAndReport() {
         seal();
         String refusal = causes.first()
                 .map(cause -> ownBranch != null && branches.get(ownBranch) instanceof Missing missing
@@ -378,13 +378,13 @@ public final class BranchRegistry {
      *
      * @param rolledBack the context's local branches that are definitely rolled back
      */
-    public synchronized BranchesHeader reportFailure(Collection<BranchId> rolledBack) {
+    public synchronized BranchesHeader sealAndReportFailure(Collection<BranchId> rolledBack) {
         seal();
         return new BranchReport(ownBranch, list(), locked).ofFailure(rolledBack);
     }
 
     /** Seals the registry and determines how the initiator completes the transaction. */
-    public synchronized CompletionIntent completionIntent() {
+    public synchronized CompletionIntent sealForCompletion() {
         seal();
         return list().completionIntent(causes.first().orElse(null));
     }

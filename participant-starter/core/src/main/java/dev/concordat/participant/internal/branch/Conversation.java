@@ -33,7 +33,7 @@ public final class Conversation {
     public sealed interface VoteAction {
 
         /** Prepare the transaction, then call {@link #recordVote}. */
-        record Prepare() implements VoteAction {}
+        record PrepareTransaction() implements VoteAction {}
 
         /** Roll back the remaining work, then call {@link #recordVote} with a refusal. */
         record RollBack(String reason) implements VoteAction {}
@@ -133,7 +133,7 @@ public final class Conversation {
             return new VoteAction.RollBack(rollbackReason);
         }
         return activeCalls.isEmpty()
-                ? new VoteAction.Prepare()
+                ? new VoteAction.PrepareTransaction()
                 : new VoteAction.RollBack("a call was still running in it");
     }
 

@@ -22,7 +22,7 @@ public final class PreparePlan {
         record CommitReadOnly() implements Step {}
 
         /** Prepare the transaction under this gid, then call {@link PreparePlan#onPrepared}. */
-        record Prepare(Gid gid) implements Step {}
+        record PrepareTransaction(Gid gid) implements Step {}
 
         /**
          * The response to PREPARE was lost. Check on another connection whether the transaction is prepared, then call
@@ -73,7 +73,7 @@ public final class PreparePlan {
             return new Step.RollBack(Cause.TIMEOUT);
         }
         requestedGid = new Gid(owner, key, timeLeft);
-        return new Step.Prepare(requestedGid);
+        return new Step.PrepareTransaction(requestedGid);
     }
 
     /** Continues after the read-only commit; the branch needs no decision. */

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * What a commit request expects of the coordinator after the decision.
  *
  * @param await whether the response waits briefly for the branches
- * @param finisher the poll channel of this instance if it commits all branches itself, or null
+ * @param finisherChannel the poll channel of this instance if it commits all branches itself, or null
  */
-record CommitMode(boolean await, @Nullable String finisher) {
+record CommitMode(boolean await, @Nullable String finisherChannel) {
 
     /** The time needed for a decision and the subsequent wait for the branches. */
     private static final Duration MIN_AWAIT_TIMEOUT = AwaitHeader.LONGEST.multipliedBy(2);
@@ -22,8 +22,8 @@ record CommitMode(boolean await, @Nullable String finisher) {
     Map<String, String> headers(Map<String, String> others, Duration timeout) {
         Map<String, String> headers = new HashMap<>(others);
         headers.put("Prefer", "return=minimal");
-        if (finisher != null) {
-            headers.put(FinishesHeader.NAME, finisher);
+        if (finisherChannel != null) {
+            headers.put(FinishesHeader.NAME, finisherChannel);
         } else if (await && timeout.compareTo(MIN_AWAIT_TIMEOUT) > 0) {
             headers.put(AwaitHeader.NAME, AwaitHeader.COMPLETION);
         }

@@ -34,12 +34,14 @@ final class CompletionWaiter {
                 .distinct()
                 .toList();
         String body = json.write(new CommitRequest(null, branches, "completion"));
-        long end = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         int attempt = 0;
         try {
-            for (Duration left = limit; left.toMillis() > 0; left = Duration.ofNanos(end - System.nanoTime())) {
+            for (Duration remaining = limit;
+                    remaining.toMillis() > 0;
+                    remaining = Duration.ofNanos(deadline - System.nanoTime())) {
                 RequestResult reply =
-                        transport.awaitBranches(attempt, DecisionClient.path(transaction, "commit"), body, left);
+                        transport.awaitBranches(attempt, DecisionClient.path(transaction, "commit"), body, remaining);
                 if (!(CommitReply.of(reply, ResponseBodies::decision) instanceof CommitReply.Committed committed)) {
                     LOG.debug(
                             "Could not determine whether a commit is complete, transaction={}, reply={}",
@@ -52,7 +54,7 @@ final class CompletionWaiter {
                     unconfirmed =
                             unconfirmed(ResponseBodies.tree(response.body()).path("branches"), unconfirmed);
                 }
-                pause(reply, end);
+                pause(reply, deadline);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -71,9 +73,10 @@ final class CompletionWaiter {
     }
 
     /** Pauses before the next request, because nodes may reject it or be configured not to wait for branches. */
-    private static void pause(RequestResult reply, long end) throws InterruptedException {
+    private static void pause(RequestResult reply, long deadline) throws InterruptedException {
         Duration retryAfter =
                 reply instanceof RequestResult.NotDelivered refused ? refused.retryAfter() : Duration.ZERO;
-        TimeUnit.NANOSECONDS.sleep(Math.min(Math.max(retryAfter.toNanos(), PAUSE.toNanos()), end - System.nanoTime()));
+        TimeUnit.NANOSECONDS.sleep(
+                Math.min(Math.max(retryAfter.toNanos(), PAUSE.toNanos()), deadline - System.nanoTime()));
     }
 }

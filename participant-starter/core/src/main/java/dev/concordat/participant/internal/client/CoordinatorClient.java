@@ -76,7 +76,7 @@ public final class CoordinatorClient {
     /**
      * Requests the decision to commit. If {@code await} is false, the coordinator responds as soon as it has decided.
      *
-     * @param finisher the poll channel of this instance if it commits all branches itself, or null
+     * @param finisherChannel the poll channel of this instance if it commits all branches itself, or null
      */
     public CommitReply commit(
             TransactionId transaction,
@@ -84,8 +84,8 @@ public final class CoordinatorClient {
             Duration budget,
             Duration timeLeft,
             boolean await,
-            @Nullable String finisher) {
-        CommitMode mode = new CommitMode(await && awaitsCompletion, finisher);
+            @Nullable String finisherChannel) {
+        CommitMode mode = new CommitMode(await && awaitsCompletion, finisherChannel);
         return observer.observe(
                 "commit",
                 headers -> decisions.commit(transaction, branches, headers, new RequestBudget(budget, timeLeft), mode));

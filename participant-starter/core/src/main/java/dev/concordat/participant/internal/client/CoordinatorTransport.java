@@ -43,7 +43,7 @@ final class CoordinatorTransport {
     private final NodeList nodeList;
     private final LegacyNodes legacyNodes = new LegacyNodes(System::nanoTime);
     private final LeaderHint leaderHint = new LeaderHint(System::nanoTime);
-    private final Map<BatchKey, CommitGroups> groups = new ConcurrentHashMap<>();
+    private final Map<BatchKey, CommitBatcher> batchers = new ConcurrentHashMap<>();
     private final ClusterCheck clusterCheck;
     private volatile Runnable preferredNodeListener = () -> {};
 
@@ -74,7 +74,7 @@ final class CoordinatorTransport {
             return found;
         }
         List<Endpoint> retained = Stream.concat(used.stream(), found.stream()).toList();
-        groups.keySet().removeIf(key -> !retained.contains(key.node()));
+        batchers.keySet().removeIf(key -> !retained.contains(key.node()));
         return clusterCheck.admit(used, found);
     }
 
@@ -102,10 +102,10 @@ final class CoordinatorTransport {
         return "no coordinator has been found by " + settings.nodes().origin();
     }
 
-    private CommitGroups groups(Endpoint node, CommitMode mode) {
-        return groups.computeIfAbsent(
+    private CommitBatcher batcherFor(Endpoint node, CommitMode mode) {
+        return batchers.computeIfAbsent(
                 new BatchKey(node, mode),
-                unused -> new CommitGroups(
+                unused -> new CommitBatcher(
                         System::nanoTime,
                         (path, body, timeout) -> attempt(
                                 request("POST", path, body, mode.headers(Map.of(), timeout), node, timeout),
@@ -157,14 +157,15 @@ final class CoordinatorTransport {
 
     RequestResult send(String method, String path, @Nullable String body, Duration budget) {
         return send(
-                (node, timeout, inline) -> attempt(request(method, path, body, Map.of(), node, timeout), inline),
+                (node, timeout, inlineWait) ->
+                        attempt(request(method, path, body, Map.of(), node, timeout), inlineWait),
                 RequestBudget.of(budget));
     }
 
     /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, RequestBudget requestBudget) {
         return send(
-                (node, timeout, inline) -> attempt(request("POST", path, body, headers, node, timeout), inline),
+                (node, timeout, inlineWait) -> attempt(request("POST", path, body, headers, node, timeout), inlineWait),
                 requestBudget);
     }
 
@@ -182,15 +183,17 @@ final class CoordinatorTransport {
             CommitMode mode) {
         Thread caller = Thread.currentThread();
         return send(
-                (node, timeout, inline) -> {
+                (node, timeout, inlineWait) -> {
                     // A queued commit is sent by another thread, which must not wait for it.
-                    Supplier<CompletableFuture<RequestResult>> alone = () -> attempt(
+                    Supplier<CompletableFuture<RequestResult>> sendUnbatched = () -> attempt(
                             request("POST", path, body, mode.headers(headers, timeout), node, timeout),
-                            caller.equals(Thread.currentThread()) ? inline : Duration.ZERO);
+                            caller.equals(Thread.currentThread()) ? inlineWait : Duration.ZERO);
                     return commit == null
-                            ? alone.get()
-                            : groups(node, mode)
-                                    .submit(commit, new CommitGroups.SingleRequest(body.length(), timeout, alone));
+                            ? sendUnbatched.get()
+                            : batcherFor(node, mode)
+                                    .submit(
+                                            commit,
+                                            new CommitBatcher.SingleRequest(body.length(), timeout, sendUnbatched));
                 },
                 requestBudget);
     }
@@ -228,43 +231,47 @@ final class CoordinatorTransport {
     /** Posts {@code body}, or {@code legacyBody} to nodes of an older version that reject it. */
     RequestResult sendWithFallback(String path, String body, String legacyBody, Duration budget) {
         return send(
-                (node, timeout, inline) -> {
+                (node, timeout, inlineWait) -> {
                     Supplier<CompletableFuture<RequestResult>> fallback =
                             () -> attempt(request("POST", path, legacyBody, Map.of(), node, timeout), Duration.ZERO);
                     return legacyNodes.contains(node)
                             ? fallback.get()
                             : legacyNodes.withFallback(
                                     node,
-                                    attempt(request("POST", path, body, Map.of(), node, timeout), inline),
+                                    attempt(request("POST", path, body, Map.of(), node, timeout), inlineWait),
                                     fallback);
                 },
                 RequestBudget.of(budget));
     }
 
-    private interface Attempt {
-        /** Sends the request, and may wait for the response on the calling thread for as long as {@code inline}. */
-        CompletableFuture<RequestResult> sendTo(Endpoint node, Duration timeout, Duration inline);
+    private interface AttemptSender {
+        /** Sends the request, and may wait for the response on the calling thread for as long as {@code inlineWait}. */
+        CompletableFuture<RequestResult> sendTo(Endpoint node, Duration timeout, Duration inlineWait);
     }
 
-    private RequestResult send(Attempt attempt, RequestBudget requestBudget) {
+    private RequestResult send(AttemptSender attemptSender, RequestBudget requestBudget) {
         List<Endpoint> nodes = nodeList.get();
         int count = Math.max(1, nodes.size());
         int first = preferredIndex(nodes);
         return new RequestRunner(
-                        new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, requestBudget)
+                        new Rotation(attemptSender, count, first),
+                        settings.timeouts(count),
+                        hedges,
+                        first,
+                        requestBudget)
                 .run();
     }
 
     /** Maps the positions in one request's plan to the nodes that are current at each attempt. */
     private final class Rotation implements NodeSender {
 
-        private final Attempt attempt;
+        private final AttemptSender attemptSender;
         private final @Nullable Endpoint[] tried;
         private int next;
         private boolean started;
 
-        Rotation(Attempt attempt, int count, int first) {
-            this.attempt = attempt;
+        Rotation(AttemptSender attemptSender, int count, int first) {
+            this.attemptSender = attemptSender;
             this.tried = new Endpoint[count];
             this.next = first;
         }
@@ -277,9 +284,9 @@ final class CoordinatorTransport {
             }
             Endpoint node = nodes.get(next++ % nodes.size());
             tried[position] = node;
-            Duration inline = started ? Duration.ZERO : settings.hedgeAfter();
+            Duration inlineWait = started ? Duration.ZERO : settings.hedgeAfter();
             started = true;
-            return attempt.sendTo(node, timeout, inline);
+            return attemptSender.sendTo(node, timeout, inlineWait);
         }
 
         @Override
@@ -314,18 +321,18 @@ final class CoordinatorTransport {
         return new NodeRequest(node, method, node.uri(path), headers, body == null ? "" : body, timeout);
     }
 
-    private CompletableFuture<RequestResult> attempt(NodeRequest request, Duration inline) {
+    private CompletableFuture<RequestResult> attempt(NodeRequest request, Duration inlineWait) {
         String refusal = clusterCheck.refusal();
         return refusal == null
-                ? exchange(request, inline)
+                ? exchange(request, inlineWait)
                 : CompletableFuture.completedFuture(new RequestResult.NotDelivered(refusal));
     }
 
-    /** Never throws, because {@link CommitGroups} takes an exception to mean that nothing was sent. */
-    private CompletableFuture<RequestResult> exchange(NodeRequest request, Duration inline) {
+    /** Never throws, because {@link CommitBatcher} takes an exception to mean that nothing was sent. */
+    private CompletableFuture<RequestResult> exchange(NodeRequest request, Duration inlineWait) {
         HttpCall call = new HttpCall(connections, request);
         try {
-            NodeResponse response = call.begin(inline);
+            NodeResponse response = call.begin(inlineWait);
             return response == null
                     ? finishAsync(request, call)
                     : CompletableFuture.completedFuture(read(request, response));

@@ -57,9 +57,9 @@ public final class CutClient {
 
     /** Holds back this cluster's commits. Each attempt uses a new id, so that no gate is closed twice. */
     public Gate closeGate(List<String> participants) throws CutException, InterruptedException {
-        Attempt attempt =
+        SentRequest sentRequest =
                 sendQueued("PUT", () -> GateRequest.PATH + "/" + UUID.randomUUID(), new GateRequest(participants));
-        return new Gate(attempt.path(), read(attempt.result(), GateView.class));
+        return new Gate(sentRequest.path(), read(sentRequest.result(), GateView.class));
     }
 
     /** Opens a gate, and returns why it may have let a commit pass; empty if it has not. */
@@ -79,17 +79,17 @@ public final class CutClient {
                 || json.read(response.body(), CutResult.Receipt.class).needed();
     }
 
-    private record Attempt(String path, RequestResult result) {}
+    private record SentRequest(String path, RequestResult result) {}
 
     /** Tries each node once. The request is not hedged, because the leader queues it. */
-    private Attempt sendQueued(String method, Supplier<String> paths, Object body) throws InterruptedException {
+    private SentRequest sendQueued(String method, Supplier<String> paths, Object body) throws InterruptedException {
         for (int node = 0; ; node++) {
             String path = paths.get();
             RequestResult result =
                     transport.sendAndWait(node, method, path, Map.of(), json.write(body), QUEUED_TIMEOUT);
             if ((result instanceof RequestResult.Responded response && response.status() != NOT_FOUND)
                     || node + 1 >= transport.nodeCount()) {
-                return new Attempt(path, result);
+                return new SentRequest(path, result);
             }
         }
     }

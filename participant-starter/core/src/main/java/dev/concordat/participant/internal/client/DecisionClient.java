@@ -33,8 +33,8 @@ final class DecisionClient {
             RequestBudget requestBudget,
             CommitMode mode) {
         boolean needsVotes = branches.stream().anyMatch(branch -> branch.vote() == null);
-        Duration voting = needsVotes ? requestBudget.votingTimeout() : null;
-        String body = json.write(new CommitRequest(voting, branches, "decision"));
+        Duration votingTimeout = needsVotes ? requestBudget.votingTimeout() : null;
+        String body = json.write(new CommitRequest(votingTimeout, branches, "decision"));
         String path = path(transaction, "commit");
         GroupedCommit grouped =
                 needsVotes ? null : new GroupedCommit(transaction.value(), branches, headers.get(TraceParent.NAME));

@@ -69,11 +69,12 @@ final class LeaseClient {
     /**
      * Returns the problem if the cluster ids differ, or else null. An older coordinator does not report its cluster.
      */
-    private static @Nullable String clusterMismatch(String own, String theirs) {
-        return own.equals(theirs)
+    private static @Nullable String clusterMismatch(String expected, String reported) {
+        return expected.equals(reported)
                 ? null
-                : "the coordinators are cluster '" + theirs + "', but this service only accepts decisions of cluster '"
-                        + own + "': set concordat.cluster-id to the same value on both sides";
+                : "the coordinators are cluster '" + reported
+                        + "', but this service only accepts decisions of cluster '" + expected
+                        + "': set concordat.cluster-id to the same value on both sides";
     }
 
     private static Duration duration(String text) {

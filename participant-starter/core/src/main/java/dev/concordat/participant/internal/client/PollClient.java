@@ -22,7 +22,7 @@ public final class PollClient {
     private static final int MAX_ERROR_LENGTH = 300;
 
     private final CoordinatorTransport transport;
-    private final AtomicInteger skipped = new AtomicInteger();
+    private final AtomicInteger currentOffset = new AtomicInteger();
     private final AtomicInteger probes = new AtomicInteger();
     private volatile Map<String, String> headers = Map.of();
 
@@ -33,7 +33,7 @@ public final class PollClient {
     /** Runs the listener when another node leads or is preferred; polls that are open elsewhere may then never return. */
     public void onNewLeader(Runnable listener) {
         transport.setPreferredNodeListener(() -> {
-            skipped.set(0);
+            currentOffset.set(0);
             listener.run();
         });
     }
@@ -59,8 +59,8 @@ public final class PollClient {
         boolean probe = Boolean.TRUE.equals(request.idle());
         int nodeOffset = probe
                 ? Math.floorMod(
-                        skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodeCount() - 1), nodeCount())
-                : skipped.get();
+                        currentOffset.get() + 1 + probes.getAndIncrement() % Math.max(1, nodeCount() - 1), nodeCount())
+                : currentOffset.get();
         try {
             Duration limit =
                     Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
@@ -73,11 +73,11 @@ public final class PollClient {
             }
             PollResponse polled = Json.wire().read(response.body(), PollResponse.class);
             if (probe && polled.order() != null) {
-                skipped.set(nodeOffset);
+                currentOffset.set(nodeOffset);
             }
             return polled;
         } catch (IOException | RuntimeException e) {
-            skipped.compareAndSet(nodeOffset, (nodeOffset + 1) % nodeCount());
+            currentOffset.compareAndSet(nodeOffset, (nodeOffset + 1) % nodeCount());
             throw e instanceof IOException failed ? failed : new IOException("the response to a poll is not usable", e);
         }
     }

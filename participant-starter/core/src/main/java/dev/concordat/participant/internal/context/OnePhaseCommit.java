@@ -14,7 +14,7 @@ public final class OnePhaseCommit {
 
     private final Timeouts timeouts;
     private volatile @Nullable Object initiatingCall;
-    private volatile LocalTransactions.@Nullable LocalTransaction last;
+    private volatile LocalTransactions.@Nullable LocalTransaction lastTransaction;
     private @Nullable Result result;
     private Runnable afterCommit = () -> {};
 
@@ -49,14 +49,14 @@ public final class OnePhaseCommit {
     /** Records that a method body has returned. If it began the transaction, only its local commit remains. */
     public void onReturn(Object call, BranchScope scope) {
         if (call.equals(initiatingCall)) {
-            last = LocalTransactions.onlyOneIn(scope).orElse(null);
+            lastTransaction = LocalTransactions.onlyOneIn(scope).orElse(null);
         }
     }
 
     /** Whether the current thread is completing the local transaction of the method that began the global one. */
     public boolean isCompletingLastTransaction() {
         return LocalTransactions.innermost()
-                .filter(local -> local.equals(last) && local.isCompleting())
+                .filter(local -> local.equals(lastTransaction) && local.isCompleting())
                 .isPresent();
     }
 
@@ -67,8 +67,8 @@ public final class OnePhaseCommit {
                 && !SynchronizationClassifier.anyMayWorkAfterCommit();
     }
 
-    public void setResult(Result ended) {
-        result = ended;
+    public void setResult(Result commitResult) {
+        result = commitResult;
     }
 
     /** Returns the result; empty unless a one-phase commit was attempted. */

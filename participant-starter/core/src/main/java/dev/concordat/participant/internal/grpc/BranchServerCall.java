@@ -162,7 +162,7 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
         Status status = context.isCancelled() ? Status.CANCELLED : last.status();
         Map<String, String> fields = new LinkedHashMap<>();
         try {
-            fields.putAll(call.responseHeaders(!status.isOk(), GrpcMapping.httpStatus(status), null));
+            fields.putAll(call.finishWithHeaders(!status.isOk(), GrpcMapping.httpStatus(status), null));
             Optional<Problem> problem = problem(status);
             if (problem.isPresent()) {
                 status = GrpcMapping.status(problem.get());

@@ -40,7 +40,7 @@ final class CacheLocks implements TransactionSynchronization {
         }
         CacheLocks locks = new CacheLocks(factory);
         TransactionSynchronizationManager.bindResource(key, locks);
-        TransactionSynchronizationManager.registerSynchronization(new ThreadBinding(key, locks));
+        TransactionSynchronizationManager.registerSynchronization(new LocksSynchronization(key, locks));
         TransactionSynchronizationManager.registerSynchronization(locks);
         return locks;
     }
@@ -48,7 +48,7 @@ final class CacheLocks implements TransactionSynchronization {
     private record Key(SessionFactoryImplementor factory) {}
 
     /** Unbinds the locks from the thread when the local transaction ends, regardless of when they are released. */
-    private record ThreadBinding(Key key, CacheLocks locks) implements TransactionSynchronization {
+    private record LocksSynchronization(Key key, CacheLocks locks) implements TransactionSynchronization {
         @Override
         public void suspend() {
             TransactionSynchronizationManager.unbindResource(key);

@@ -85,7 +85,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     }
 
     private void store(Supplier<String> result, boolean allowOnePhase) {
-        if (scope.timeLeft().isZero() || scope.branches().rollbackOnly().isPresent()) {
+        if (scope.timeLeft().isZero() || scope.branches().rollbackCause().isPresent()) {
             return;
         }
         try {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class IncomingCall {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingCall.class);
-    private static final int FIRST_ERROR = 400;
+    private static final int MIN_ERROR_STATUS = 400;
     private static final Set<Integer> REDIRECT_STATUSES = Set.of(301, 302, 303, 307, 308);
 
     private final BranchScope scope;
@@ -55,9 +55,9 @@ public final class IncomingCall {
         return scope;
     }
 
-    /** Ends the call as {@link #header} does, and returns all fields to send: as HTTP headers or gRPC trailers. */
-    public Map<String, String> responseHeaders(boolean failed, int status, @Nullable String problem) {
-        BranchesHeader branches = header(failed, status, problem);
+    /** Ends the call as {@link #finish} does, and returns all fields to send: as HTTP headers or gRPC trailers. */
+    public Map<String, String> finishWithHeaders(boolean failed, int status, @Nullable String problem) {
+        BranchesHeader branches = finish(failed, status, problem);
         Map<String, String> fields = new LinkedHashMap<>();
         abortHeader().ifPresent(value -> fields.put(AbortHeader.NAME, value));
         scope.snapshot().ifPresent(snapshot -> fields.put(SnapshotHeader.ECHO, snapshot.echo()));
@@ -109,8 +109,8 @@ public final class IncomingCall {
     private synchronized boolean hasVotesToLose() {
         refuseUntrackedAsyncWork();
         return computedHeader == null
-                && (scope.branches().rollbackOnly().isPresent()
-                        || scope.branches().report().branches().stream()
+                && (scope.branches().rollbackCause().isPresent()
+                        || scope.branches().sealAndReport().branches().stream()
                                 .anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
     }
 
@@ -118,7 +118,7 @@ public final class IncomingCall {
      * Returns the header for a response with this status; {@code problem} describes an error during the request, if
      * known.
      */
-    public BranchesHeader header(boolean failed, int status, @Nullable String problem) {
+    public BranchesHeader finish(boolean failed, int status, @Nullable String problem) {
         scope.awaitTasks();
         return computeHeader(failed, status, problem);
     }
@@ -126,13 +126,14 @@ public final class IncomingCall {
     private synchronized BranchesHeader computeHeader(boolean failed, int status, @Nullable String problem) {
         BranchesHeader header = computedHeader;
         if (header == null) {
-            header = scope.clusterCheck().addClusterIds(failed || status >= FIRST_ERROR ? failure() : success(problem));
+            header = scope.clusterCheck()
+                    .addClusterIds(failed || status >= MIN_ERROR_STATUS ? finishFailure() : finishSuccess(problem));
             computedHeader = header;
         }
         return header;
     }
 
-    private BranchesHeader success(@Nullable String problem) {
+    private BranchesHeader finishSuccess(@Nullable String problem) {
         BranchRegistry registry = scope.branches();
         refuseUntrackedAsyncWork();
         if (problem != null) {
@@ -140,8 +141,8 @@ public final class IncomingCall {
         }
         registry.seal();
         scope.endEnlistments(
-                registry.rollbackOnly().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
-        return registry.report();
+                registry.rollbackCause().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        return registry.sealAndReport();
     }
 
     private void refuseUntrackedAsyncWork() {
@@ -166,7 +167,7 @@ public final class IncomingCall {
                                 + " Excluding the host at the caller gives up atomicity for everything that it writes");
     }
 
-    private BranchesHeader failure() {
+    private BranchesHeader finishFailure() {
         BranchRegistry registry = scope.branches();
         registry.seal();
         scope.endEnlistments(HeldEnlistment.Outcome.UNDONE);
@@ -175,7 +176,7 @@ public final class IncomingCall {
                 .filter(branch -> !StepIds.isStep(branch))
                 .toList();
         if (prepared.isEmpty()) {
-            return registry.reportFailure(List.of());
+            return registry.sealAndReportFailure(List.of());
         }
         Set<BranchKey> withdrawn =
                 withdrawal.withdraw(prepared.stream().map(this::key).toList());
@@ -191,7 +192,7 @@ public final class IncomingCall {
                             .filter(branch -> !rolledBack.contains(branch))
                             .toList());
         }
-        return registry.reportFailure(rolledBack);
+        return registry.sealAndReportFailure(rolledBack);
     }
 
     private BranchKey key(BranchId branch) {

@@ -28,7 +28,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile OnePhaseCommits onePhase = OnePhaseCommits.disabled();
     private volatile SnapshotReader snapshots;
-    private volatile @Nullable KeyedTransactions keys;
+    private volatile @Nullable KeyedTransactions keyedTransactions;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -73,7 +73,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     /** Sets what runs the transactions that have an idempotency key, and returns this template. */
     public CoordinatedTransactionTemplate withKeys(@Nullable KeyedTransactions runner) {
-        keys = runner;
+        keyedTransactions = runner;
         return this;
     }
 
@@ -160,7 +160,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         if (options.idempotencyKey() == null) {
             return runNew(initiator.begin(options), options, callback);
         }
-        KeyedTransactions runner = keys;
+        KeyedTransactions runner = keyedTransactions;
         if (runner == null) {
             throw new IllegalStateException(
                     "Idempotency keys are stored in the service's database. Configure a DataSource");
@@ -203,10 +203,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
             binding.close();
-            Optional<OnePhaseCommit.Result> ended = OnePhaseCommits.resultOf(scope);
-            if (ended.isPresent()) {
+            Optional<OnePhaseCommit.Result> onePhaseResult = OnePhaseCommits.resultOf(scope);
+            if (onePhaseResult.isPresent()) {
                 PersistenceContextCleaner.clear();
-                OnePhaseCommits.replaceFailure(ended.get(), thrown);
+                OnePhaseCommits.replaceFailure(onePhaseResult.get(), thrown);
             } else if (options.abortsOn(thrown)) {
                 PersistenceContextCleaner.clear();
                 initiator.abortAfterFailure(scope, thrown);

@@ -49,7 +49,7 @@ final class Initiator {
     private static final Duration RESEND_MARGIN = Duration.ofMinutes(1);
 
     private final Clusters clusters;
-    private final Map<Cluster, AbortRetries> retries = new ConcurrentHashMap<>();
+    private final Map<Cluster, AbortRetries> abortRetries = new ConcurrentHashMap<>();
     private final IncompleteCommits incompleteCommits;
     private final Supplier<OwnBranches> ownBranches;
     private final InitiatorSettings settings;
@@ -123,23 +123,23 @@ final class Initiator {
         if (scope.timeLeft().isZero()) {
             scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
         }
-        if (scope.branches().rollbackOnly().isEmpty()) {
+        if (scope.branches().rollbackCause().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
             scope.prepareEnlistments().forEach(result -> scope.branches()
                     .recordHeldVote(result.branch(), result.vote(), result.detail()));
         }
-        Optional<OnePhaseCommit.Result> ended = OnePhaseCommits.resultOf(scope);
-        if (ended.isPresent()) {
-            OnePhaseCommits.requireCommitted(ended.get());
+        Optional<OnePhaseCommit.Result> onePhaseResult = OnePhaseCommits.resultOf(scope);
+        if (onePhaseResult.isPresent()) {
+            OnePhaseCommits.requireCommitted(onePhaseResult.get());
             return;
         }
-        CompletionIntent intent = scope.branches().completionIntent();
+        CompletionIntent intent = scope.branches().sealForCompletion();
         scope.endEnlistments(
                 intent instanceof CompletionIntent.Abort
                         ? HeldEnlistment.Outcome.ABORTED
                         : HeldEnlistment.Outcome.KEPT);
         LeftOutLog.write(scope, intent);
-        abortMisplaced(scope);
+        abortWrongClusterBranches(scope);
         execute(
                 scope,
                 firstStep(scope, intent),
@@ -172,8 +172,8 @@ final class Initiator {
                         AbortReason.REQUESTED.wireName(),
                         "the initiator's work failed: " + cause.getClass().getName());
         scope.endEnlistments(HeldEnlistment.Outcome.ABORTED);
-        CompletionIntent intent = scope.branches().completionIntent();
-        abortMisplaced(scope);
+        CompletionIntent intent = scope.branches().sealForCompletion();
+        abortWrongClusterBranches(scope);
         if (CompletionPlan.of(intent) instanceof CompletionPlan.Step.Abort abort) {
             try {
                 if (abort(scope, abort) instanceof CompletionPlan.Step.Unknown unknown) {
@@ -186,8 +186,8 @@ final class Initiator {
     }
 
     /** Releases the locks of branches that were prepared under another cluster. Such a branch has made the transaction rollback-only. */
-    private void abortMisplaced(BranchScope scope) {
-        if (scope.branches().rollbackOnly().isEmpty()) {
+    private void abortWrongClusterBranches(BranchScope scope) {
+        if (scope.branches().rollbackCause().isEmpty()) {
             return;
         }
         scope.clusterCheck().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)
@@ -202,7 +202,8 @@ final class Initiator {
 
     private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {
         return !closed
-                && retries.computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
+                && abortRetries
+                        .computeIfAbsent(cluster, key -> new AbortRetries(key.client()))
                         .add(
                                 scope.transaction(),
                                 reason,
@@ -253,7 +254,7 @@ final class Initiator {
                                 .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
                                 .count()
                         == ownKeys.size();
-        String finisher = ownCommit != null && soleWriter ? ownCommit.channel() : null;
+        String finisherChannel = ownCommit != null && soleWriter ? ownCommit.channel() : null;
         long startNanos = System.nanoTime();
         CommitReply reply = NO_REPLY;
         try {
@@ -264,7 +265,7 @@ final class Initiator {
                             settings.decisionBudget(),
                             scope.timeLeft(),
                             !soleWriter && !maxWait.isZero(),
-                            finisher);
+                            finisherChannel);
         } finally {
             boolean tooLarge = reply instanceof CommitReply.NothingDecided nothing
                     && nothing.reason().equals(AbortHeader.TOO_LARGE);
@@ -358,7 +359,7 @@ final class Initiator {
     /** Makes a last attempt to deliver the queued aborts. */
     void close() {
         closed = true;
-        retries.values().forEach(queue -> queue.close(settings.abortBudget()));
+        abortRetries.values().forEach(queue -> queue.close(settings.abortBudget()));
     }
 
     /** Reduces a text to one line of printable ASCII within the contract's length limit. */

@@ -8,11 +8,11 @@ import dev.concordat.protocol.ProblemType;
  *
  * @param status the HTTP status
  * @param type the problem type; empty if the response is not a problem
- * @param phase the transaction's status; empty if the response is a problem
+ * @param transactionStatus the transaction's status; empty if the response is a problem
  * @param reason the abort reason; empty if none is given
  * @param detail human-readable explanation
  */
-public record DecisionResponse(int status, String type, String phase, String reason, String detail) {
+public record DecisionResponse(int status, String type, String transactionStatus, String reason, String detail) {
 
     private static final int OK = 200;
     private static final int CONFLICT = 409;
@@ -21,8 +21,8 @@ public record DecisionResponse(int status, String type, String phase, String rea
     /** Interprets the response as a decision. */
     public CommitReply toReply() {
         if (status == OK) {
-            return switch (phase) {
-                case "committed", "committing" -> new CommitReply.Committed(phase.equals("committed"));
+            return switch (transactionStatus) {
+                case "committed", "committing" -> new CommitReply.Committed(transactionStatus.equals("committed"));
                 case "aborted", "aborting" -> new CommitReply.Aborted(reason.isEmpty() ? "requested" : reason);
                 default -> new CommitReply.Unknown("the response has no status");
             };

@@ -133,7 +133,7 @@ public final class RequestPlan {
             return giveUp();
         }
         hedged = true;
-        return timeouts.nodes() > 1 && hasTimeForAttempt(now) && hedges.tryAcquire() ? send(now) : await(now);
+        return timeouts.nodeCount() > 1 && hasTimeForAttempt(now) && hedges.tryAcquire() ? send(now) : await(now);
     }
 
     /** Continues with the result of an attempt. */
@@ -153,7 +153,7 @@ public final class RequestPlan {
                 result instanceof RequestResult.NotDelivered refused
                         ? refused.retryAfter().toMillis()
                         : 0);
-        int nodes = timeouts.nodes();
+        int nodes = timeouts.nodeCount();
         nodePreference.prefer(node, (node + 1) % nodes);
         if (inFlight > 0) {
             return await(now);
@@ -167,7 +167,7 @@ public final class RequestPlan {
     }
 
     private Step send(long now) {
-        int node = (firstNode + attempts) % timeouts.nodes();
+        int node = (firstNode + attempts) % timeouts.nodeCount();
         Duration remaining = Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), expiresAt - now));
         Duration timeout = remaining.compareTo(timeouts.requestTimeout()) < 0 ? remaining : timeouts.requestTimeout();
         inFlight++;

@@ -5,13 +5,13 @@ import java.time.Duration;
 /**
  * The number of nodes available to a request, and its timeouts.
  *
- * @param nodes number of nodes, which are indexed from 0
+ * @param nodeCount number of nodes, which are indexed from 0
  * @param requestTimeout timeout of one attempt, from request to response
  * @param hedgeAfter time without a response after which the next node is tried as well
  */
-public record RequestTimeouts(int nodes, Duration requestTimeout, Duration hedgeAfter) {
+public record RequestTimeouts(int nodeCount, Duration requestTimeout, Duration hedgeAfter) {
     public RequestTimeouts {
-        if (nodes < 1) {
+        if (nodeCount < 1) {
             throw new IllegalArgumentException("at least one coordinator is needed");
         }
     }

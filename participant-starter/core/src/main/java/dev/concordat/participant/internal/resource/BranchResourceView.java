@@ -29,7 +29,7 @@ public record BranchResourceView(Supplier<ResourceRouter> target) implements Bra
 
     @Override
     public void disown(BranchKey branch) {
-        target.get().disown(branch);
+        target.get().rollBackIfHeld(branch);
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class PhaseTwo implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PhaseTwo.class);
     private static final int MAX_WAITING = 4_096;
 
-    private final ResourceRouter resource;
+    private final ResourceRouter router;
     private final Duration defaultTimeout;
     private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
@@ -45,8 +45,8 @@ public final class PhaseTwo implements AutoCloseable {
     /**
      * Creates an executor with {@code threadsPerLane} threads per lane of the resource, which returns within {@code defaultTimeout}.
      */
-    public PhaseTwo(ResourceRouter resource, int threadsPerLane, Duration defaultTimeout) {
-        this.resource = resource;
+    public PhaseTwo(ResourceRouter router, int threadsPerLane, Duration defaultTimeout) {
+        this.router = router;
         this.threadsPerLane = threadsPerLane;
         this.defaultTimeout = defaultTimeout;
     }
@@ -70,7 +70,7 @@ public final class PhaseTwo implements AutoCloseable {
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
     public Map<BranchKey, OrderResult> execute(Order order, Collection<BranchKey> branches, Duration timeout) {
-        return run(order, branches, branch -> resource.execute(order, branch), timeout);
+        return run(order, branches, branch -> router.execute(order, branch), timeout);
     }
 
     /**
@@ -82,8 +82,8 @@ public final class PhaseTwo implements AutoCloseable {
                 order,
                 branches,
                 branch -> {
-                    resource.disown(branch);
-                    return resource.execute(order, branch);
+                    router.rollBackIfHeld(branch);
+                    return router.execute(order, branch);
                 },
                 defaultTimeout);
     }
@@ -91,7 +91,7 @@ public final class PhaseTwo implements AutoCloseable {
     /** Rolls back branches that a failed call prepared here, and returns those that are definitely rolled back. */
     public Set<BranchKey> withdraw(Collection<BranchKey> branches) {
         Set<BranchKey> rolledBack = new LinkedHashSet<>();
-        run(Order.ABORT, branches, resource::withdraw, defaultTimeout).forEach((branch, result) -> {
+        run(Order.ABORT, branches, router::withdraw, defaultTimeout).forEach((branch, result) -> {
             if (result.result() == AbortResult.DONE) {
                 rolledBack.add(branch);
             }
@@ -107,7 +107,7 @@ public final class PhaseTwo implements AutoCloseable {
             tasks.computeIfAbsent(branch, key -> {
                 FutureTask<OrderResult> task = new FutureTask<>(() -> work.apply(key));
                 try {
-                    lanes.computeIfAbsent(resource.lane(key), this::createPool).execute(task);
+                    lanes.computeIfAbsent(router.lane(key), this::createPool).execute(task);
                 } catch (RejectedExecutionException e) {
                     rejected.add(task);
                 }

@@ -128,7 +128,7 @@ public class ResourceRouter {
     }
 
     /** See {@link DefaultResource#rollBackIfHeld}. */
-    public void disown(BranchKey branch) {
+    public void rollBackIfHeld(BranchKey branch) {
         resources.defaultResource().rollBackIfHeld(branch);
     }
 

@@ -70,7 +70,7 @@ final class ScopeEnlistment implements Enlistment {
     public void close() {
         if (!ended) {
             end();
-            scope.branches().recordAbandoned(branch, work);
+            scope.branches().recordLocalFailure(branch, work);
         }
     }
 

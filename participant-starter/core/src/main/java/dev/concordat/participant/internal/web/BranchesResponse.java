@@ -88,7 +88,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private void writeHeader(boolean failed, int status, @Nullable String problem) {
-        Map<String, String> fields = call.responseHeaders(failed, status, problem);
+        Map<String, String> fields = call.finishWithHeaders(failed, status, problem);
         if (fields.isEmpty()) {
             return;
         }

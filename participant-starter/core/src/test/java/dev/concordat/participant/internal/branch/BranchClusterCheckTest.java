@@ -21,7 +21,7 @@ class BranchClusterCheckTest {
 
     private String relay(BranchClusterCheck echo, String votes) {
         registry.recordResponse(registry.openCall(), echo.check(BranchesHeader.parse(votes), registry));
-        return echo.addClusterIds(registry.report()).format();
+        return echo.addClusterIds(registry.sealAndReport()).format();
     }
 
     @Test
@@ -31,7 +31,7 @@ class BranchClusterCheckTest {
         assertThat(BranchesHeader.parse(relayed).branches())
                 .extracting(BranchesHeader.Entry::cluster)
                 .containsExactly("b", "b");
-        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.rollbackCause()).isEmpty();
     }
 
     @ParameterizedTest
@@ -60,13 +60,13 @@ class BranchClusterCheckTest {
     void readOnlyVoteNeedsNoCluster() {
         relay(ofB, "\"1.1\";participant=\"ledger\";vote=read-only");
 
-        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.rollbackCause()).isEmpty();
     }
 
     @Test
     void unnamedVoteStaysUnnamedBecauseTheCallerMayHaveAnotherDefault() {
         assertThat(relay(new BranchClusterCheck(new OwningCluster("b", true, true)), UNNAMED))
                 .isEqualTo(UNNAMED);
-        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.rollbackCause()).isEmpty();
     }
 }

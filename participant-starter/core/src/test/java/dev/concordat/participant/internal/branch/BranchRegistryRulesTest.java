@@ -60,14 +60,14 @@ class BranchRegistryRulesTest {
             assertThat(registry.isOpenCall(call)).isFalse();
             assertThatIllegalStateException()
                     .isThrownBy(() -> registry.recordErrorResponse(call, new BranchesHeader(List.of())));
-            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
 
         @Test
         void needsNoAbortIfItOnlyRead() {
             registry.recordErrorResponse(registry.openCall(), header("1", Vote.READ_ONLY));
 
-            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
     }
 
@@ -124,7 +124,7 @@ class BranchRegistryRulesTest {
 
         private CompletionIntent.Abort abort(BranchRegistry of) {
             of.setRollbackOnly("why", "because");
-            return (CompletionIntent.Abort) of.completionIntent();
+            return (CompletionIntent.Abort) of.sealForCompletion();
         }
 
         @Test
@@ -165,7 +165,7 @@ class BranchRegistryRulesTest {
         void listsARefusedBranchBecauseItMayBePrepared() {
             registry.recordVote(registry.openLocal(), Vote.REFUSED);
 
-            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+            assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.requestRequired()).isTrue();
                 assertThat(abort.branches()).containsExactly(named("1", "bank"));
             });
@@ -183,7 +183,7 @@ class BranchRegistryRulesTest {
             registry.setRollbackOnly("first", "a");
             registry.setRollbackOnly("second", "b");
 
-            assertThat(registry.rollbackOnly()).contains(new AbortCause("first", "a"));
+            assertThat(registry.rollbackCause()).contains(new AbortCause("first", "a"));
         }
     }
 
@@ -197,7 +197,7 @@ class BranchRegistryRulesTest {
             registry.recordVote(registry.openLocal(), Vote.REFUSED, work, "full");
             registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank"))));
         }
 
@@ -206,7 +206,7 @@ class BranchRegistryRulesTest {
             registry.recordRollback(registry.openLocal(), work);
             registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(registry.completionIntent()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
+            assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
     }
 
@@ -218,7 +218,7 @@ class BranchRegistryRulesTest {
 
         registry.recordReadOnlyClose(read);
 
-        assertThat(registry.rollbackOnly().map(AbortCause::reason)).contains("still-open");
+        assertThat(registry.rollbackCause().map(AbortCause::reason)).contains("still-open");
     }
 
     @Nested
@@ -234,7 +234,7 @@ class BranchRegistryRulesTest {
             call.recordLostCall(call.openCall(), LEDGER, "no answer");
             call.recordErrorResponse(call.openCall(), header("4.5", Vote.PREPARED));
 
-            assertThat(call.reportFailure(List.of()).branches())
+            assertThat(call.sealAndReportFailure(List.of()).branches())
                     .containsExactly(
                             new Entry(new BranchId("4.2"), LEDGER, Vote.REFUSED),
                             new Entry(new BranchId("4.4"), LEDGER, Vote.REFUSED),
@@ -244,7 +244,7 @@ class BranchRegistryRulesTest {
         @Test
         void reportingSealsTheRegistry() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.reportFailure(List.of());
+            call.sealAndReportFailure(List.of());
 
             assertThat(call.isSealed()).isTrue();
         }
@@ -255,7 +255,7 @@ class BranchRegistryRulesTest {
             call.recordProblem("the disk is slow");
             call.recordVote(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
 
-            assertThat(call.report().branches())
+            assertThat(call.sealAndReport().branches())
                     .containsExactly(Entry.refused(new BranchId("4"), BANK, "its time was up (the disk is slow)"));
         }
     }
@@ -273,7 +273,7 @@ class BranchRegistryRulesTest {
         void commitAcceptsTheMaximumNumberOfBranches() {
             fill(registry);
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES));
         }
@@ -300,7 +300,7 @@ class BranchRegistryRulesTest {
             fill(registry);
             read(registry, 70);
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES)
                             .allMatch(branch -> "prepared".equals(branch.vote()))
@@ -313,7 +313,7 @@ class BranchRegistryRulesTest {
                     Stream.generate(registry::openCall).limit(100).toList();
             calls.forEach(call -> registry.recordResponse(call, header(call.value(), Vote.READ_ONLY)));
 
-            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
+            assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
         }
 
         @Test
@@ -322,7 +322,7 @@ class BranchRegistryRulesTest {
             read(call, 200);
             call.recordVote(call.openLocal(), Vote.PREPARED);
 
-            assertThat(call.report().branches())
+            assertThat(call.sealAndReport().branches())
                     .hasSizeLessThan(10)
                     .contains(new Entry(new BranchId("4"), BANK, Vote.PREPARED));
         }
@@ -376,7 +376,7 @@ class BranchRegistryRulesTest {
             two.add(new Entry(call.child(1), LEDGER, Vote.PREPARED));
             registry.recordResponse(call, new BranchesHeader(two));
 
-            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+            assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("too-large");
                 assertThat(abort.branches()).hasSize(Limits.MAX_BRANCHES);
                 assertThat(abort.requestRequired()).isTrue();

@@ -68,7 +68,7 @@ class BranchRegistryTest {
                 registry.openCall(),
                 header("\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
 
-        assertThat(registry.completionIntent())
+        assertThat(registry.sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                         .containsExactly(
                                 new BranchRequest("1", "bank", "prepared", null),
@@ -82,7 +82,7 @@ class BranchRegistryTest {
         registry.recordRollback(registry.openLocal(), new LocalWork("Notes.write", true));
         registry.recordResponse(registry.openCall(), header(""));
 
-        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
@@ -90,7 +90,7 @@ class BranchRegistryTest {
         registry.recordVote(registry.openLocal(), Vote.PREPARED);
         registry.recordResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
 
-        assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+        assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("vote-refused");
             assertThat(abort.branches())
                     .containsExactly(
@@ -104,7 +104,7 @@ class BranchRegistryTest {
         registry.recordLostCall(registry.openCall(), LEDGER, "no answer");
         registry.recordLostCall(registry.openCall(), null, "no answer either");
 
-        assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+        assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause()).isEqualTo(new AbortCause("lost-call", "no answer"));
             assertThat(abort.branches()).containsExactly(new BranchRequest("1", "ledger", null, null));
             assertThat(abort.requestRequired()).isTrue();
@@ -115,7 +115,7 @@ class BranchRegistryTest {
     void branchStillOpenAtTheEndForcesAnAbortAndCannotVote() {
         BranchId open = registry.openLocal();
 
-        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
         assertThatIllegalStateException().isThrownBy(() -> registry.recordVote(open, Vote.PREPARED));
         assertThatIllegalStateException().isThrownBy(registry::openLocal);
         assertThatIllegalStateException().isThrownBy(registry::openCall);
@@ -148,7 +148,7 @@ class BranchRegistryTest {
         call.recordVote(call.openLocal(), Vote.PREPARED);
         call.recordLostCall(call.openCall(), LEDGER, "no answer");
 
-        assertThat(call.report().format())
+        assertThat(call.sealAndReport().format())
                 .isEqualTo("\"4\";participant=\"bank\";vote=refused;cause=\"no answer\","
                         + " \"4.1\";participant=\"ledger\";vote=refused");
     }
@@ -161,7 +161,7 @@ class BranchRegistryTest {
             registry.recordVote(registry.openLocal(), Vote.PREPARED);
             registry.recordErrorResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
         }
 
@@ -172,7 +172,7 @@ class BranchRegistryTest {
                     header("\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
             registry.setRollbackOnly("requested", "no");
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.branches())
                             .containsExactly(new BranchRequest("1", "ledger", null, null)));
         }
@@ -181,7 +181,7 @@ class BranchRegistryTest {
         void isAbortedWhenThereIsNothingToCommit() {
             registry.recordErrorResponse(registry.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.NothingToCommit(
                             List.of(new BranchRequest("1", "ledger", null, null))));
         }
@@ -192,7 +192,7 @@ class BranchRegistryTest {
             call.recordVote(call.openLocal(), Vote.PREPARED);
             call.recordErrorResponse(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
 
-            assertThat(call.report().format())
+            assertThat(call.sealAndReport().format())
                     .isEqualTo(
                             "\"4\";participant=\"bank\";vote=prepared, \"4.x\";participant=\"bank\";vote=read-only;cause=\"left-out\"");
         }
@@ -211,7 +211,7 @@ class BranchRegistryTest {
             call.recordRollback(call.openLocal());
             assertThat(call.preparedBranches()).containsExactly(new BranchId("4"));
 
-            assertThat(call.reportFailure(call.preparedBranches()).format())
+            assertThat(call.sealAndReportFailure(call.preparedBranches()).format())
                     .isEqualTo("\"4.1\";participant=\"ledger\";vote=refused");
         }
 
@@ -220,7 +220,7 @@ class BranchRegistryTest {
             call.recordVote(call.openLocal(), Vote.PREPARED);
             call.openLocal();
 
-            assertThat(call.reportFailure(List.of()).format())
+            assertThat(call.sealAndReportFailure(List.of()).format())
                     .isEqualTo("\"4\";participant=\"bank\";vote=refused, \"4.1\";participant=\"bank\";vote=refused");
         }
     }
@@ -235,7 +235,7 @@ class BranchRegistryTest {
             registry.recordVote(registry.openLocal(), Vote.PREPARED);
             registry.recordRollback(registry.openLocal(), booking);
 
-            assertThat(registry.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+            assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("rolled-back");
                 assertThat(abort.cause().detail()).contains("branch 2 of bank", "Rooms.book", "@ToleratesRollback");
                 assertThat(abort.branches()).containsExactly(new BranchRequest("1", "bank", "prepared", null));
@@ -248,7 +248,7 @@ class BranchRegistryTest {
             registry.recordVote(registry.openLocal(), Vote.REFUSED, booking, "too late");
             registry.recordVote(registry.openLocal(), Vote.PREPARED, booking, "");
 
-            assertThat(registry.completionIntent())
+            assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("3", "bank", "prepared", null))));
         }
 
@@ -257,7 +257,7 @@ class BranchRegistryTest {
             registry.recordRollback(registry.openLocal(), booking);
             registry.recordVote(registry.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
 
-            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
         }
 
         @Test
@@ -268,8 +268,8 @@ class BranchRegistryTest {
             nameless.recordRollback(nameless.openLocal());
             nameless.recordVote(nameless.openLocal(), Vote.PREPARED);
 
-            assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
-            assertThat(nameless.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThat(nameless.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
         }
 
         @Test
@@ -278,15 +278,15 @@ class BranchRegistryTest {
             call.recordRollback(call.openLocal(), booking);
             call.recordProblem("java.lang.IllegalStateException: full");
 
-            BranchesHeader reported = BranchesHeader.parse(call.report().format());
+            BranchesHeader reported = BranchesHeader.parse(call.sealAndReport().format());
             assertThat(reported.branches()).singleElement().satisfies(entry -> {
                 assertThat(entry.vote()).isEqualTo(Vote.REFUSED);
                 assertThat(entry.cause()).contains("Rooms.book").contains("IllegalStateException: full");
             });
 
             registry.recordResponse(
-                    registry.openCall(), header(call.report().format().replace("\"4\"", "\"1\"")));
-            assertThat(registry.rollbackOnly()).hasValueSatisfying(cause -> assertThat(cause.detail())
+                    registry.openCall(), header(call.sealAndReport().format().replace("\"4\"", "\"1\"")));
+            assertThat(registry.rollbackCause()).hasValueSatisfying(cause -> assertThat(cause.detail())
                     .contains("branch 1 of bank refused: ", "full"));
         }
     }
@@ -297,7 +297,7 @@ class BranchRegistryTest {
         registry.seal();
         registry.recordLostCall(call, LEDGER, "late");
 
-        assertThat(registry.rollbackOnly()).map(AbortCause::reason).contains("still-open");
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).contains("still-open");
     }
 
     @Test
@@ -311,6 +311,6 @@ class BranchRegistryTest {
                 .isThrownBy(registry::openLocal)
                 .withMessageContainingAll("64 branches", "ON_REQUEST");
         assertThat(registry.globalAbortCause()).map(AbortCause::reason).contains("too-large");
-        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 }

@@ -91,7 +91,7 @@ class ConversationTest {
 
         runCall(call("2"));
 
-        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.PrepareTransaction());
     }
 
     @Test
@@ -99,7 +99,7 @@ class ConversationTest {
         runCall(INITIATOR);
         runCall(INITIATOR);
 
-        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.PrepareTransaction());
     }
 
     @Test
@@ -120,7 +120,7 @@ class ConversationTest {
     void noCallEntersAfterTheVoteRequest() {
         runCall(call("1"));
 
-        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.PrepareTransaction());
 
         assertThat(conversation.enter(call("2"))).isInstanceOf(EntryResult.Refused.class);
         assertThat(conversation.endReason()).isNotNull();
@@ -147,7 +147,7 @@ class ConversationTest {
     void secondVoteRequestDuringPrepareDoesNotPrepareAgain() {
         runCall(call("1"));
 
-        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.Prepare());
+        assertThat(conversation.requestVote()).isEqualTo(new VoteAction.PrepareTransaction());
         assertThat(conversation.requestVote()).isInstanceOf(VoteAction.RollBack.class);
     }
 

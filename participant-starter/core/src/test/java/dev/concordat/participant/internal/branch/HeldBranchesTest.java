@@ -29,7 +29,7 @@ class HeldBranchesTest {
     }
 
     private AbortCause cause() {
-        return registry.rollbackOnly().orElseThrow();
+        return registry.rollbackCause().orElseThrow();
     }
 
     @Test
@@ -37,8 +37,8 @@ class HeldBranchesTest {
         registry.recordResponse(registry.openCall(), held("1", "i-1"));
         registry.recordResponse(registry.openCall(), held("1", "i-1"));
 
-        assertThat(registry.rollbackOnly()).isEmpty();
-        assertThat(registry.completionIntent())
+        assertThat(registry.rollbackCause()).isEmpty();
+        assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(request("1", "ledger", "i-1"))));
     }
 
@@ -55,8 +55,8 @@ class HeldBranchesTest {
     void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
         registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
 
-        assertThat(registry.rollbackOnly()).isEmpty();
-        assertThat(registry.completionIntent())
+        assertThat(registry.rollbackCause()).isEmpty();
+        assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.NothingToCommit(List.of(request("1", "ledger", "i-1"))));
     }
 
@@ -69,7 +69,7 @@ class HeldBranchesTest {
         BranchRegistry other = BranchRegistry.ofInitiator(BANK, false);
         other.recordErrorResponse(other.openCall(), held("1", "i-1"));
         other.recordResponse(other.openCall(), held("1", "i-1"));
-        assertThat(other.rollbackOnly().orElseThrow().reason()).isEqualTo("held-with-failed-work");
+        assertThat(other.rollbackCause().orElseThrow().reason()).isEqualTo("held-with-failed-work");
         assertThat(other.branchesToAbort()).containsExactly(request("1", "ledger", "i-1"));
     }
 
@@ -79,7 +79,7 @@ class HeldBranchesTest {
         tolerant.recordResponse(tolerant.openCall(), held("1", "i-1"));
         tolerant.recordLostCall(tolerant.openCall(), LEDGER, "no answer");
 
-        assertThat(tolerant.completionIntent()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
+        assertThat(tolerant.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("lost-call");
             assertThat(abort.requestRequired()).isTrue();
         });
@@ -90,7 +90,7 @@ class HeldBranchesTest {
         registry.recordResponse(registry.openCall(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
-        assertThat(registry.completionIntent())
+        assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Abort(
                         new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
     }
@@ -100,7 +100,7 @@ class HeldBranchesTest {
         registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
-        assertThat(registry.completionIntent())
+        assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Abort(
                         new AbortCause("why", "because"), List.of(request("1", "ledger", "i-1")), true));
     }
@@ -110,14 +110,14 @@ class HeldBranchesTest {
         BranchRegistry good = BranchRegistry.ofCall(new BranchId("4"), BANK);
         good.recordJoin(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
         good.recordResponse(good.openCall(), held("4.1", "i-2"));
-        assertThat(good.report().branches())
+        assertThat(good.sealAndReport().branches())
                 .containsExactly(
                         Entry.held(new BranchId("4"), BANK, "i-1"), Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
 
         BranchRegistry bad = BranchRegistry.ofCall(new BranchId("4"), BANK);
         bad.recordJoin(bad.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
         bad.recordResponse(bad.openCall(), held("4.1", "i-2"));
-        assertThat(bad.reportFailure(List.of()).branches())
+        assertThat(bad.sealAndReportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
     }
 
@@ -126,7 +126,7 @@ class HeldBranchesTest {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
         call.recordErrorResponse(call.openCall(), held("4.1", "i-2"));
 
-        assertThat(call.reportFailure(List.of()).branches())
+        assertThat(call.sealAndReportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
     }
 
@@ -136,7 +136,7 @@ class HeldBranchesTest {
         call.recordResponse(call.openCall(), held("4", "i-2"));
         call.recordJoin(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
 
-        assertThat(call.rollbackOnly().orElseThrow().reason()).isEqualTo("held-twice");
+        assertThat(call.rollbackCause().orElseThrow().reason()).isEqualTo("held-twice");
     }
 
     @Test
@@ -147,7 +147,7 @@ class HeldBranchesTest {
 
         registry.recordJoin(second, second, "i-1", work);
 
-        assertThat(registry.completionIntent())
+        assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(request("2", "bank", "i-1"))));
     }
 

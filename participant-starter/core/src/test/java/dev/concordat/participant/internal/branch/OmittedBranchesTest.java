@@ -34,35 +34,35 @@ class OmittedBranchesTest {
     void calleeThatSwallowsTheFailureStillCausesAnAbort() {
         nestedCallFailsAndLeavesABranch();
 
-        initiator.recordResponse(call, sent(callee.report()));
+        initiator.recordResponse(call, sent(callee.sealAndReport()));
 
-        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+        assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
 
     @Test
     void anInitiatorThatFailsAfterwardsSendsItsAbort() {
         nestedCallFailsAndLeavesABranch();
-        initiator.recordResponse(call, sent(callee.report()));
+        initiator.recordResponse(call, sent(callee.sealAndReport()));
 
         initiator.setRollbackOnly("requested", "failed");
 
-        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.Abort.class);
+        assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.Abort.class);
     }
 
     @Test
     void aCalleeThatLostAResponseAndFailsCausesAnAbort() {
         callee.recordLostCall(callee.openCall(), null, "no response");
 
-        initiator.recordErrorResponse(call, sent(callee.reportFailure(List.of())));
+        initiator.recordErrorResponse(call, sent(callee.sealAndReportFailure(List.of())));
 
-        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+        assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
 
     @Test
     void aToleratedLostCallCausesAnAbortWhenThereIsNothingToCommit() {
         initiator.recordLostCall(call, null, "no response");
 
-        assertThat(CompletionPlan.of(initiator.completionIntent())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+        assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
 
     @Test
@@ -70,9 +70,9 @@ class OmittedBranchesTest {
         nestedCallFailsAndLeavesABranch();
         callee.recordVote(callee.openLocal(), Vote.PREPARED);
 
-        initiator.recordResponse(call, sent(callee.report()));
+        initiator.recordResponse(call, sent(callee.sealAndReport()));
 
-        assertThat(initiator.completionIntent())
+        assertThat(initiator.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "stock", "prepared", null))));
     }
 }

@@ -29,7 +29,7 @@ class OnePhaseEligibilityTest {
                 Named.of("an open branch", BranchRegistry::openLocal),
                 Named.of("a tolerated lost call", it -> it.recordLostCall(it.openCall(), null, "lost")),
                 Named.of("a TCC branch", it -> it.recordVote(it.openLocalIn(ResourceTag.of("tcc")), Vote.PREPARED)),
-                Named.of("a failed TCC try", it -> it.recordAbandoned(it.openLocal(), new LocalWork("try", true))),
+                Named.of("a failed TCC try", it -> it.recordLocalFailure(it.openLocal(), new LocalWork("try", true))),
                 Named.of("a rolled-back branch", it -> it.recordRollback(it.openLocal())),
                 Named.of("rolled-back JPA work", it -> it.recordRollback(LocalWork.UNKNOWN)),
                 Named.of("rollback-only", it -> it.setGlobalRollbackOnly(new AbortCause("requested", "no"))),

@@ -49,7 +49,7 @@ class PreparePlanTest {
     void writingBranchIsPreparedWithTheRemainingTimeInItsGid() {
         plan.start();
 
-        assertThat(plan.onWriteCheck(true, LEFT)).isEqualTo(new Step.Prepare(GID));
+        assertThat(plan.onWriteCheck(true, LEFT)).isEqualTo(new Step.PrepareTransaction(GID));
         assertThat(plan.onPrepared()).isEqualTo(new Step.Voted(Vote.PREPARED, GID));
     }
 

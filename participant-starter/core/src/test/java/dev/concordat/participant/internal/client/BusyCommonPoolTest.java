@@ -69,9 +69,9 @@ class BusyCommonPoolTest {
     @Test
     void commitIsNotBlockedByAHangingRequest() {
         AtomicInteger sent = new AtomicInteger();
-        CommitGroups groups = new CommitGroups(
+        CommitBatcher groups = new CommitBatcher(
                 System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::schedule);
-        CommitGroups.SingleRequest hangs = new CommitGroups.SingleRequest(1, BUDGET, () -> {
+        CommitBatcher.SingleRequest hangs = new CommitBatcher.SingleRequest(1, BUDGET, () -> {
             sent.incrementAndGet();
             return new CompletableFuture<RequestResult>();
         });

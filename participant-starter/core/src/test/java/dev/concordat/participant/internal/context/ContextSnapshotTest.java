@@ -92,7 +92,7 @@ class ContextSnapshotTest {
         work.run();
 
         waiting.get(5, TimeUnit.SECONDS);
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -109,7 +109,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(inner.getCount()).isZero();
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -123,11 +123,11 @@ class ContextSnapshotTest {
 
         shortTimeout.awaitTasks();
 
-        assertThat(shortTimeout.branches().rollbackOnly().map(AbortCause::reason))
+        assertThat(shortTimeout.branches().rollbackCause().map(AbortCause::reason))
                 .hasValue("unfinished-work");
         assertThat(shortTimeout
                         .branches()
-                        .rollbackOnly()
+                        .rollbackCause()
                         .map(AbortCause::detail)
                         .orElse(""))
                 .contains("2 in total")
@@ -146,7 +146,7 @@ class ContextSnapshotTest {
 
         scope.awaitTasks();
 
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -167,7 +167,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(never).hasSize(1);
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -183,7 +183,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
         scope.branches().seal();
 
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
         try (BranchScope.Binding late = snapshot.begin()) {
             assertThatThrownBy(() -> scope.branches().openLocal()).hasMessageContaining("has already ended");
         }
@@ -216,7 +216,7 @@ class ContextSnapshotTest {
         try (BranchScope.Binding own = snapshot.begin()) {
             scope.awaitTasks();
         }
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -229,7 +229,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(scope.branches().rollbackOnly()).isPresent();
+        assertThat(scope.branches().rollbackCause()).isPresent();
     }
 
     @Test
@@ -262,8 +262,8 @@ class ContextSnapshotTest {
             scope.awaitTasks();
         }
         assertThat(BranchScope.current()).isEmpty();
-        assertThat(other.branches().rollbackOnly()).isEmpty();
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(other.branches().rollbackCause()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     private void failedAfter(Runnable work) {
@@ -289,14 +289,14 @@ class ContextSnapshotTest {
             assertThat(other).succeedsWithin(Duration.ofSeconds(10));
         });
 
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
     void failureAfterParticipatingForcesAnAbort() {
         failedAfter(() -> scope.branches().openCall());
 
-        assertThat(scope.branches().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
+        assertThat(scope.branches().rollbackCause().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test
@@ -310,7 +310,7 @@ class ContextSnapshotTest {
             assertThat(library).succeedsWithin(Duration.ofSeconds(10));
         });
 
-        assertThat(scope.branches().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
+        assertThat(scope.branches().rollbackCause().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test
@@ -330,7 +330,7 @@ class ContextSnapshotTest {
 
         waiting.get(5, TimeUnit.SECONDS);
         library.get();
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     private void waitForGate() {

@@ -211,7 +211,7 @@ class LocalTransactionsTest {
             ending.accept(manager, begin(manager));
         }
         scope.branches().seal();
-        return scope.branches().rollbackOnly().map(AbortCause::reason);
+        return scope.branches().rollbackCause().map(AbortCause::reason);
     }
 
     private static void rollBack(LocalTransactions manager, Local local) {

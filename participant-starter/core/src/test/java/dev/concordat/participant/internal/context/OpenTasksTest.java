@@ -27,7 +27,7 @@ class OpenTasksTest {
     }
 
     private String abortCause() {
-        return registry.rollbackOnly().map(AbortCause::reason).orElse("none");
+        return registry.rollbackCause().map(AbortCause::reason).orElse("none");
     }
 
     @Test

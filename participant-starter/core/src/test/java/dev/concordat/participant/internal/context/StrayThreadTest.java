@@ -57,7 +57,7 @@ class StrayThreadTest {
                     .hasMessageContaining("'worker'")
                     .hasMessageContaining("GlobalTransactionContext.wrap(");
         }
-        assertThat(scope.branches().rollbackOnly().orElseThrow().detail()).contains("'worker'", "gives up atomicity");
+        assertThat(scope.branches().rollbackCause().orElseThrow().detail()).contains("'worker'", "gives up atomicity");
     }
 
     @Test

@@ -90,7 +90,7 @@ class OrderExecutorTest {
                 .extracting(BranchResult::result)
                 .containsExactly("refused");
 
-        verify(resource).disown(KEY);
+        verify(resource).rollBackIfHeld(KEY);
     }
 
     @Test

@@ -99,7 +99,7 @@ class IncomingCallTest {
     void successReportsTheVotesAndKeepsHeldBranches(int status) {
         prepare();
 
-        assertThat(votes(response.header(false, status, null))).containsExactly("1 PREPARED");
+        assertThat(votes(response.finish(false, status, null))).containsExactly("1 PREPARED");
         assertThat(ends).containsExactly(HeldEnlistment.Outcome.KEPT);
         assertThat(withdrawn).isEmpty();
     }
@@ -111,7 +111,7 @@ class IncomingCallTest {
         prepare();
         gone = Set.of("1", "1.1");
 
-        assertThat(votes(response.header(false, status, null))).isEmpty();
+        assertThat(votes(response.finish(false, status, null))).isEmpty();
         assertThat(withdrawn).containsExactly("1", "1.1");
         assertThat(ends).containsExactly(HeldEnlistment.Outcome.UNDONE);
         assertThat(log.list).isEmpty();
@@ -123,7 +123,7 @@ class IncomingCallTest {
         prepare();
         gone = Set.of("1");
 
-        assertThat(votes(response.header(true, 200, null))).containsExactly("1.1 REFUSED");
+        assertThat(votes(response.finish(true, 200, null))).containsExactly("1.1 REFUSED");
         assertThat(log.list)
                 .singleElement()
                 .extracting(ILoggingEvent::getFormattedMessage)
@@ -133,7 +133,7 @@ class IncomingCallTest {
 
     @Test
     void withdrawsNothingIfNothingIsPrepared() {
-        assertThat(votes(response.header(true, 500, null))).isEmpty();
+        assertThat(votes(response.finish(true, 500, null))).isEmpty();
         assertThat(withdrawn).isEmpty();
     }
 
@@ -142,16 +142,16 @@ class IncomingCallTest {
         prepare();
         registry.setRollbackOnly("requested", "no room");
 
-        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
+        assertThat(votes(response.finish(false, 200, null))).containsExactly("1 REFUSED");
         assertThat(ends).containsExactly(HeldEnlistment.Outcome.ABORTED);
     }
 
     @Test
     void headerIsComputedOnce() {
         prepare();
-        BranchesHeader first = response.header(false, 200, null);
+        BranchesHeader first = response.finish(false, 200, null);
 
-        assertThat(response.header(true, 500, null)).isSameAs(first);
+        assertThat(response.finish(true, 500, null)).isSameAs(first);
         assertThat(withdrawn).isEmpty();
     }
 
@@ -160,7 +160,7 @@ class IncomingCallTest {
         BranchId local = registry.openLocal();
         registry.recordRollback(local, new LocalWork("Accounts.debit", false));
 
-        assertThat(response.header(false, 200, "java.lang.IllegalStateException: no money")
+        assertThat(response.finish(false, 200, "java.lang.IllegalStateException: no money")
                         .format())
                 .contains("no money");
     }
@@ -169,8 +169,8 @@ class IncomingCallTest {
     void awaitsWorkOnOtherThreadsBeforeReportingVotes() {
         submitTask();
 
-        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
-        assertThat(registry.rollbackOnly()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
+        assertThat(votes(response.finish(false, 200, null))).containsExactly("1 REFUSED");
+        assertThat(registry.rollbackCause()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
                 .isEqualTo("unfinished-work"));
     }
 
@@ -193,7 +193,7 @@ class IncomingCallTest {
     @Test
     void redirectAfterTheVotesAreReportedLosesNothing() {
         prepare();
-        response.header(false, 200, null);
+        response.finish(false, 200, null);
 
         assertThat(response.mustNotRedirect(302)).isFalse();
     }
@@ -203,7 +203,7 @@ class IncomingCallTest {
         submitTask();
 
         assertThat(response.mustNotRedirect(302)).isTrue();
-        assertThat(registry.rollbackOnly()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
+        assertThat(registry.rollbackCause()).hasValueSatisfying(abortCause -> assertThat(abortCause.reason())
                 .isEqualTo("unfinished-work"));
     }
 
@@ -211,7 +211,7 @@ class IncomingCallTest {
     void untrackedAsyncWorkCannotBeCommitted() {
         response.markAsync();
 
-        assertThat(votes(response.header(false, 200, null))).containsExactly("1 REFUSED");
+        assertThat(votes(response.finish(false, 200, null))).containsExactly("1 REFUSED");
     }
 
     @Test
@@ -219,6 +219,6 @@ class IncomingCallTest {
         response.markAsync();
         response.markContextPropagated();
 
-        assertThat(votes(response.header(false, 200, null))).isEmpty();
+        assertThat(votes(response.finish(false, 200, null))).isEmpty();
     }
 }

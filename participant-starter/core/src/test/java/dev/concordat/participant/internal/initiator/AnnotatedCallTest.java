@@ -102,7 +102,7 @@ class AnnotatedCallTest {
             BranchScope created = scope;
             return created == null
                     ? ""
-                    : created.branches().rollbackOnly().map(AbortCause::detail).orElse("none");
+                    : created.branches().rollbackCause().map(AbortCause::detail).orElse("none");
         }
     }
 

@@ -328,7 +328,7 @@ class CoordinatedTransactionTemplateTest {
 
     private static Optional<String> abortCause() {
         return BranchScope.current()
-                .flatMap(scope -> scope.branches().rollbackOnly())
+                .flatMap(scope -> scope.branches().rollbackCause())
                 .map(AbortCause::detail);
     }
 

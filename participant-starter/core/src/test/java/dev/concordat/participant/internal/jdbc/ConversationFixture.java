@@ -108,7 +108,7 @@ public final class ConversationFixture implements ApplicationConnection {
     }
 
     private static BranchId name(BranchScope scope) {
-        return BranchTransaction.open(scope.branches(), null);
+        return BranchTransaction.assignId(scope.branches(), null);
     }
 
     private BranchTransaction branch(BranchKey key) throws SQLException {

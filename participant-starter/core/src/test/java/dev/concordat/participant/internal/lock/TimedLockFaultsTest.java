@@ -87,7 +87,7 @@ class TimedLockFaultsTest {
         BranchScope scope = releaseInTransactionOfAnHour(ttl -> GRANTED);
 
         assertThat(renewals().get(0)).isGreaterThan(scope.timeLeft());
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -96,7 +96,7 @@ class TimedLockFaultsTest {
                 releaseInTransactionOfAnHour(ttl -> ttl.toSeconds() > 0 ? problem(400, "invalid-request") : GRANTED);
 
         assertThat(renewals()).anyMatch(ttl -> ttl.toSeconds() == 0);
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test

@@ -94,7 +94,7 @@ class AsyncEdgeCasesTest {
 
         scope.awaitTasks();
 
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test

@@ -103,7 +103,7 @@ class AsyncPostProcessorTest {
         }
 
         scope.awaitTasks();
-        assertThat(scope.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 
     @Test

@@ -76,7 +76,7 @@ class BranchesAsyncContextTest {
 
         assertThat(seen).containsExactly(Optional.of(scope));
         assertThat(BranchScope.current()).isEmpty();
-        assertThat(answer.header(false, 200, null).branches()).as("it was seen").isEmpty();
+        assertThat(answer.finish(false, 200, null).branches()).as("it was seen").isEmpty();
     }
 
     @Test
@@ -138,6 +138,6 @@ class BranchesAsyncContextTest {
         callable.postProcess(request, task, "done");
 
         assertThat(BranchScope.current()).isEmpty();
-        assertThat(answer.header(false, 200, null).branches()).as("it was seen").isEmpty();
+        assertThat(answer.finish(false, 200, null).branches()).as("it was seen").isEmpty();
     }
 }

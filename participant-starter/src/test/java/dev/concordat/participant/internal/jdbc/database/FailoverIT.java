@@ -110,7 +110,7 @@ class FailoverIT {
             interrupted.join();
 
             assertThat(fixture.prepared()).hasSize(1);
-            assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+            assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
             assertThatThrownBy(() -> fixture.resource().execute(Order.PREPARE, fixture.key("1")))
                     .hasMessageContaining("synchronous standby");
         });

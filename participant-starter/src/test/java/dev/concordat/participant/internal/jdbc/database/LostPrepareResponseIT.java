@@ -55,14 +55,14 @@ class LostPrepareResponseIT {
 
         assertThat(jdbc.queryForList("select gid from pg_prepared_xacts where database = current_database()"))
                 .hasSize(1);
-        assertThat(registry.completionIntent()).isInstanceOf(CompletionIntent.Commit.class);
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Commit.class);
     }
 
     @Test
     void aPrepareThatDidNotHappenIsARefusal() {
         assertThatThrownBy(() -> work(false)).isInstanceOf(SQLException.class).hasMessage("connection lost");
 
-        assertThat(registry.completionIntent())
+        assertThat(registry.sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> assertThat(abort.requestRequired())
                         .isTrue());
     }

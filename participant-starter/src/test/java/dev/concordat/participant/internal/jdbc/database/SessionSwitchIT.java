@@ -90,7 +90,7 @@ class SessionSwitchIT {
         assertThatThrownBy(() -> JdbcFixture.execute(connection, "insert into note values ('b')"))
                 .hasMessageContaining("switched to another physical connection");
 
-        assertThat(fixture.branches().rollbackOnly()).isPresent();
+        assertThat(fixture.branches().rollbackCause()).isPresent();
         writer.commit();
         assertThat(fixture.notes()).isEmpty();
     }

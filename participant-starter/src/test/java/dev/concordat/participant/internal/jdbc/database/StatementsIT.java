@@ -107,7 +107,7 @@ class StatementsIT {
         } finally {
             binding.close();
         }
-        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
+        assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
@@ -233,7 +233,7 @@ class StatementsIT {
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL");
-        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+        assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
     @Test
@@ -251,7 +251,7 @@ class StatementsIT {
                     }
                 }))
                 .isInstanceOf(BranchRefusedException.class);
-        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.Abort.class);
+        assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
     }
 
     @ParameterizedTest
@@ -282,7 +282,7 @@ class StatementsIT {
             JdbcFixture.execute(connection, "select 1 as notify");
         });
         assertThat(fixture.prepared()).isEmpty();
-        assertThat(fixture.branches().completionIntent()).isInstanceOf(CompletionIntent.NothingToCommit.class);
+        assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test

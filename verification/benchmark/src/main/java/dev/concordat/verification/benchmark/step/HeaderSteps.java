@@ -42,12 +42,12 @@ public class HeaderSteps {
     }
 
     @Benchmark
-    public String writeAnswer() {
+    public String writeResponse() {
         return response.format();
     }
 
     @Benchmark
-    public BranchesHeader readAnswer() {
+    public BranchesHeader readResponse() {
         return BranchesHeader.parse(responseText);
     }
 }

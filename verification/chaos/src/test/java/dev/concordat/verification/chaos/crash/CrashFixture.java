@@ -169,7 +169,7 @@ final class CrashFixture implements AutoCloseable {
         return verifier;
     }
 
-    BankLedgers books() {
+    BankLedgers ledgers() {
         return stack.ledgers();
     }
 

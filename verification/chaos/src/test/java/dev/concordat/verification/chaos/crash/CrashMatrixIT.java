@@ -153,6 +153,7 @@ class CrashMatrixIT {
 
     private static List<Long> balances(int account) {
         return List.of(
-                crashFixture.books().balance(0, account), crashFixture.books().balance(1, account));
+                crashFixture.ledgers().balance(0, account),
+                crashFixture.ledgers().balance(1, account));
     }
 }

@@ -55,7 +55,7 @@ enum CrashPoint {
     P7_ABORTED_AND_NOT_ACKNOWLEDGED(BANK_B, ABORTED, Locations.TOMBSTONE, "AT EXIT", "$1", ""),
 
     I1_BEGUN(TRANSFER_SERVICE, TRANSFER, Locations.INITIATE, "AT EXIT", "$1", ""),
-    I1_SOME_WORK_IS_DONE(TRANSFER_SERVICE, TRANSFER, Locations.BOOK, "AT EXIT", "$1", ""),
+    I1_SOME_WORK_IS_DONE(TRANSFER_SERVICE, TRANSFER, Locations.POST_ENTRY, "AT EXIT", "$1", ""),
     I1_BEFORE_THE_COMMIT_IS_SENT(TRANSFER_SERVICE, TRANSFER, Locations.REQUEST_COMMIT, "AT ENTRY", "$1", ""),
     I1_COMMITTED_AND_NOT_REPORTED(TRANSFER_SERVICE, TRANSFER, Locations.REQUEST_COMMIT, "AT EXIT", "$1", "");
 
@@ -63,16 +63,17 @@ enum CrashPoint {
     private final Workload workload;
     private final String place;
     private final String location;
-    private final String seen;
-    private final String part;
+    private final String expression;
+    private final String expectedText;
 
-    CrashPoint(Victim victim, Workload workload, String place, String location, String seen, String part) {
+    CrashPoint(
+            Victim victim, Workload workload, String place, String location, String expression, String expectedText) {
         this.victim = victim;
         this.workload = workload;
         this.place = place;
         this.location = location;
-        this.seen = seen;
-        this.part = part;
+        this.expression = expression;
+        this.expectedText = expectedText;
     }
 
     /** The process that reaches the point. */
@@ -151,10 +152,10 @@ enum CrashPoint {
 
     /** Returns the Byteman rule for this point. */
     String rule() {
-        return rule(name(), place, location, seen, part);
+        return rule(name(), place, location, expression, expectedText);
     }
 
-    static String rule(String name, String place, String location, String seen, String part) {
+    static String rule(String name, String place, String location, String expression, String expectedText) {
         return """
                 RULE %s
                 %s
@@ -163,7 +164,7 @@ enum CrashPoint {
                 IF reached("%s", %s, "%s")
                 DO throw new java.lang.IllegalStateException("crash point %s")
                 ENDRULE
-                """.formatted(name, place, location, name, seen, part, name);
+                """.formatted(name, place, location, name, expression, expectedText, name);
     }
 
     /** The classes and methods of the points, in Byteman syntax. */
@@ -185,7 +186,7 @@ enum CrashPoint {
                 "CLASS org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog\nMETHOD purgeImpl";
         static final String FOLLOWER_APPEND = COORDINATOR + "log.raft.DurableAppends\nMETHOD append";
         static final String FOLLOWER_RESPONSE = COORDINATOR + "log.raft.DurableAppends\nMETHOD requireDurable";
-        static final String OPEN = PARTICIPANT + "internal.jdbc.branch.BranchTransaction\nMETHOD open";
+        static final String OPEN = PARTICIPANT + "internal.jdbc.branch.BranchTransaction\nMETHOD assignId";
         static final String PREPARE = PARTICIPANT + "internal.jdbc.postgresql.PostgresBranch\nMETHOD prepare";
         static final String ORDER = PARTICIPANT + "internal.jdbc.database.JdbcResource\nMETHOD execute";
         static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
@@ -193,7 +194,7 @@ enum CrashPoint {
         static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD writeTombstone";
         static final String INITIATE = PARTICIPANT + "internal.initiator.Initiator\nMETHOD begin";
         static final String REQUEST_COMMIT = PARTICIPANT + "internal.client.CoordinatorClient\nMETHOD commit";
-        static final String BOOK = "CLASS dev.concordat.sample.transfer.BankGateway\nMETHOD postEntry";
+        static final String POST_ENTRY = "CLASS dev.concordat.sample.transfer.BankGateway\nMETHOD postEntry";
 
         private Locations() {}
     }

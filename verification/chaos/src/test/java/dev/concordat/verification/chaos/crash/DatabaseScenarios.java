@@ -193,7 +193,7 @@ final class DatabaseScenarios {
     private void finish(String verb, String transaction) {
         try (Connection connection = crashFixture.stack().bankDatabase(1).connect();
                 Statement statement = connection.createStatement()) {
-            for (String name : crashFixture.books().prepared()) {
+            for (String name : crashFixture.ledgers().prepared()) {
                 if (name.contains(transaction)) {
                     statement.execute(verb + " prepared '" + name.substring(name.indexOf(' ') + 1) + "'");
                 }
@@ -231,12 +231,12 @@ final class DatabaseScenarios {
             scenarioSteps.awaitAborted(work.transaction());
             work.broken().release();
             Violation.unless(
-                    crashFixture.books().prepared().isEmpty(), "S11: prepared after its abort was acknowledged");
+                    crashFixture.ledgers().prepared().isEmpty(), "S11: prepared after its abort was acknowledged");
         } else {
             work.broken().release();
-            if (crashFixture.books().prepared().size() != 2) {
+            if (crashFixture.ledgers().prepared().size() != 2) {
                 throw new IllegalStateException(
-                        "it is not prepared: " + crashFixture.books().prepared());
+                        "it is not prepared: " + crashFixture.ledgers().prepared());
             }
             crashFixture.client().abort(work.transaction(), scenarioSteps.node(0));
         }

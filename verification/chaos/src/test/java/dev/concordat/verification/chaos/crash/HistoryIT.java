@@ -50,7 +50,7 @@ class HistoryIT {
             TransferLoad transfers =
                     new TransferLoad(crashFixture.stack().transfer().url(), history, new Availability());
             DirectLoad direct = new DirectLoad(coordinators, STUB, new Availability());
-            var before = crashFixture.books().balances();
+            var before = crashFixture.ledgers().balances();
 
             AtomicBoolean more = new AtomicBoolean(true);
             CompletableFuture<Void> asking = CompletableFuture.allOf(
@@ -73,7 +73,7 @@ class HistoryIT {
             transfers.settle(LIMIT).forEach(key -> violations.add("no final answer to the transfer " + key));
             violations.addAll(crashFixture.verifier().verifyLedgers());
             violations.addAll(BankCheck.of(
-                    before, transfers.transfers(), crashFixture.books().balances()));
+                    before, transfers.transfers(), crashFixture.ledgers().balances()));
             violations.addAll(STUB.branches().contradictions());
             history.all().forEach((transaction, seen) -> HistoryCheck.of(seen)
                     .forEach(violation -> violations.add(transaction + ": " + violation)));

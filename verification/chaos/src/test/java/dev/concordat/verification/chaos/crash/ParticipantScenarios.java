@@ -141,8 +141,8 @@ final class ParticipantScenarios {
         Sleep.millis(retention.toMillis() * 3 / 2);
         crashFixture.heal();
         await().atMost(ScenarioSteps.LIMIT)
-                .until(() -> crashFixture.books().prepared().isEmpty());
-        Findings findings = crashFixture.books().audit();
+                .until(() -> crashFixture.ledgers().prepared().isEmpty());
+        Findings findings = crashFixture.ledgers().audit();
         Violation.unless(
                 findings.posted().contains(transaction) && findings.unbalanced().isEmpty(),
                 "S1: acknowledged as committed, and not done everywhere: " + transaction);

@@ -69,13 +69,13 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         PreparePlan plan = new PreparePlan(start.owner(), start.key());
         Step step = plan.start();
         while (!(step instanceof Step.Voted voted)) {
-            if (step instanceof Step.Prepare && onePhase != null && !onReplica) {
-                Optional<OnePhaseCommit.Result> ended = onePhase.tryCommit(connection, this);
-                if (ended.isPresent()) {
+            if (step instanceof Step.PrepareTransaction && onePhase != null && !onReplica) {
+                Optional<OnePhaseCommit.Result> onePhaseResult = onePhase.tryCommit(connection, this);
+                if (onePhaseResult.isPresent()) {
                     return new Result(
-                            equivalentVote(ended.get().outcome()),
+                            equivalentVote(onePhaseResult.get().outcome()),
                             null,
-                            ended.get().failure(),
+                            onePhaseResult.get().failure(),
                             endedExternally);
                 }
             }
@@ -123,9 +123,9 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
             openBranch.commitReadOnly(connection);
             return plan.onCommitted();
         }
-        if (step instanceof Step.Prepare prepare) {
+        if (step instanceof Step.PrepareTransaction prepareTransaction) {
             refuseLateWork();
-            openBranch.prepare(connection, prepare.gid(), this);
+            openBranch.prepare(connection, prepareTransaction.gid(), this);
             return plan.onPrepared();
         }
         if (step instanceof Step.FindPrepared find) {

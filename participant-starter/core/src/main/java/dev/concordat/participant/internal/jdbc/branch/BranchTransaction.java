@@ -26,7 +26,7 @@ public final class BranchTransaction {
     private final Location location;
     private final @Nullable BranchKey callerKey;
     private final SlotAllocator.Slot slot;
-    private final OpenBranch open;
+    private final OpenBranch openBranch;
     private final BranchRegistry registry;
     private @Nullable OnePhaseCommitter onePhase;
 
@@ -39,7 +39,7 @@ public final class BranchTransaction {
     public record Location(
             PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
-    /** The key of {@code start} has the id that {@link #open} assigned in {@code registry}. */
+    /** The key of {@code start} has the id that {@link #openBranch} assigned in {@code registry}. */
     public BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
         this.registry = registry;
         this.start = start;
@@ -49,13 +49,13 @@ public final class BranchTransaction {
                 : registry.callerAssignedId(start.key().branch(), location.tag())
                         .map(start.key()::withBranch)
                         .orElse(null);
-        this.open = location.branches().store().open(start);
+        this.openBranch = location.branches().store().open(start);
         this.slot = slot;
         slot.markAssigned();
     }
 
     /** Assigns a branch id to the local transaction that begins in this scope. */
-    public static BranchId open(BranchRegistry registry, @Nullable String tag) {
+    public static BranchId assignId(BranchRegistry registry, @Nullable String tag) {
         return tag == null ? registry.openLocal() : registry.openLocalIn(tag);
     }
 
@@ -73,7 +73,7 @@ public final class BranchTransaction {
 
     /** Returns the dialect's side of the transaction, which observes its statements. */
     public OpenBranch openBranch() {
-        return open;
+        return openBranch;
     }
 
     /** Stops monitoring the transaction and releases its slot, as no more work follows. */
@@ -83,15 +83,15 @@ public final class BranchTransaction {
     }
 
     private void stopMonitoring() {
-        open.onEnd();
-        if (open.hasReportedWait()) {
+        openBranch.onEnd();
+        if (openBranch.hasReportedWait()) {
             registry.requireTwoPhaseCommit();
         }
     }
 
     /** Lets {@link #vote} commit in one phase if this is the only branch. No work may follow in the global transaction. */
     public void allowOnePhase(OnePhaseCommit state) {
-        onePhase = new OnePhaseCommitter(state, registry, key(), open, branches());
+        onePhase = new OnePhaseCommitter(state, registry, key(), openBranch, branches());
     }
 
     /**
@@ -122,7 +122,7 @@ public final class BranchTransaction {
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
         stopMonitoring();
         try {
-            return new BranchPreparer(start, open, branches(), slot, callerKey, location.replica())
+            return new BranchPreparer(start, openBranch, branches(), slot, callerKey, location.replica())
                     .vote(connection, timeLeft, onePhase);
         } finally {
             slot.onEnd();

@@ -70,7 +70,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
 
     private void recordVote(BranchPreparer.Result result) throws SQLException {
         if (result.endedExternally()) {
-            setRollbackOnly();
+            markEndedExternally();
         }
         LocalWork work = LocalWorkResolver.current();
         scope().branches().recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());

@@ -108,12 +108,12 @@ public abstract class LocalBranch {
      */
     public BranchRefusedException onEndedExternally() {
         transaction.onEnd();
-        setRollbackOnly();
+        markEndedExternally();
         scope.branches().recordVote(id, Vote.REFUSED);
         return Refusals.endedExternally(key());
     }
 
-    public final void setRollbackOnly() {
+    public final void markEndedExternally() {
         scope.branches()
                 .setRollbackOnly(
                         "ended-elsewhere", "the local transaction of branch " + key().branch() + " was ended by SQL");

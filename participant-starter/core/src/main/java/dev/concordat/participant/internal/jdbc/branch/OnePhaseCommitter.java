@@ -134,14 +134,14 @@ final class OnePhaseCommitter implements OnePhaseOutcome.Fence {
 
     @Override
     public Optional<FenceKind> find() {
-        epoch = branches.server().epoch();
+        epoch = branches.primaryTracker().epoch();
         return branches.journal().find(fenceKey);
     }
 
     @Override
     public boolean isDurable() {
         return branches.store().awaitReplication(branches.owner())
-                && branches.server().isSamePrimarySince(epoch);
+                && branches.primaryTracker().isSamePrimarySince(epoch);
     }
 
     /** A row's age counts from the start of its database transaction, which follows that of the global one. */

@@ -27,7 +27,7 @@ public final class PreparedBranches {
     private final Gid.Owner owner;
     private final FenceJournal journal;
     private final SlotAllocator slots;
-    private final PrimaryTracker server = new PrimaryTracker();
+    private final PrimaryTracker primaryTracker = new PrimaryTracker();
     private final RepeatedCallHint repeatedCallHint = new RepeatedCallHint(System::nanoTime);
     private final ExpiringCache<BranchKey, String> gidCache =
             new ExpiringCache<>(MAX_CACHED, RETENTION, System::nanoTime);
@@ -55,8 +55,8 @@ public final class PreparedBranches {
         return slots;
     }
 
-    public PrimaryTracker server() {
-        return server;
+    public PrimaryTracker primaryTracker() {
+        return primaryTracker;
     }
 
     RepeatedCallHint repeatedCallHint() {
@@ -89,9 +89,9 @@ public final class PreparedBranches {
      * @throws IllegalStateException if it was not read from one primary
      */
     public BranchEvidence readEvidence(BranchKey key) {
-        long epoch = server.epoch();
+        long epoch = primaryTracker.epoch();
         BranchEvidence evidence = read(key);
-        if (!server.isSamePrimarySince(epoch)) {
+        if (!primaryTracker.isSamePrimarySince(epoch)) {
             throw new IllegalStateException(PrimaryTracker.PRIMARY_CHANGED);
         }
         return evidence;
@@ -110,7 +110,7 @@ public final class PreparedBranches {
     }
 
     public void releaseSlot(String gid, boolean committed) {
-        DatabaseIdentity database = server.database();
+        DatabaseIdentity database = primaryTracker.database();
         if (database != null) {
             slots.onCompleted(database, gid, committed);
         }
@@ -121,8 +121,8 @@ public final class PreparedBranches {
      * it may still be in flight.
      */
     public boolean isPrepared(Gid gid) {
-        long epoch = server.epoch();
-        return store().isPrepared(gid) && store().awaitReplication(owner) && server.isSamePrimarySince(epoch);
+        long epoch = primaryTracker.epoch();
+        return store().isPrepared(gid) && store().awaitReplication(owner) && primaryTracker.isSamePrimarySince(epoch);
     }
 
     /** Describes the tables shared between a branch that is rolling back and an earlier prepared branch of its transaction. */

@@ -146,7 +146,7 @@ public final class BranchEnlistment {
 
     private BranchTransaction newTransaction(
             BranchScope scope, Location.Found location, DriverView driver, boolean readOnly, SlotAllocator.Slot slot) {
-        BranchKey key = scope.key(BranchTransaction.open(scope.branches(), location.tag()));
+        BranchKey key = scope.key(BranchTransaction.assignId(scope.branches(), location.tag()));
         BranchSettings currentSettings = settings.get();
         return new BranchTransaction(
                 scope.branches(),

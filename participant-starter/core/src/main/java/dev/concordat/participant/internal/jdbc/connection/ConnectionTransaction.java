@@ -196,9 +196,9 @@ final class ConnectionTransaction {
             // Work on the unwrapped driver connection has bypassed this wrapper.
             beforeOperation(null);
         }
-        LocalBranch ending = branch;
+        LocalBranch current = branch;
         branch = null;
-        if (ending == null) {
+        if (current == null) {
             independent = false;
             snapshot.beforeTransactionEnd(true);
             unenlisted.beforeCommit();
@@ -206,12 +206,12 @@ final class ConnectionTransaction {
             return;
         }
         try {
-            ending.commit();
+            current.commit();
         } catch (SQLException | RuntimeException e) {
             commitFailed = true;
             throw e;
         } finally {
-            afterBranch(ending);
+            afterBranch(current);
         }
     }
 
@@ -224,9 +224,9 @@ final class ConnectionTransaction {
     }
 
     void rollback() throws SQLException {
-        LocalBranch ended = branch;
+        LocalBranch current = branch;
         branch = null;
-        if (ended == null) {
+        if (current == null) {
             independent = false;
             snapshot.beforeTransactionEnd(false);
             if (!isClosedByFailedCommit()) {
@@ -235,9 +235,9 @@ final class ConnectionTransaction {
             return;
         }
         try {
-            ended.rollBack();
+            current.rollBack();
         } finally {
-            afterBranch(ended);
+            afterBranch(current);
         }
     }
 

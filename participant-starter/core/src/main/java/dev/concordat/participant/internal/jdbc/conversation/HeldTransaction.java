@@ -183,7 +183,7 @@ final class HeldTransaction {
         lockConnection(work);
         try {
             if (transaction.openBranch().hasEnded()) {
-                work.setRollbackOnly();
+                work.markEndedExternally();
                 abort("it was ended by SQL");
                 throw refusal();
             }
@@ -294,7 +294,7 @@ final class HeldTransaction {
             heldConnection.rollBack();
             return new OrderResult(Vote.REFUSED, refusal.reason());
         }
-        if (action instanceof VoteAction.Prepare) {
+        if (action instanceof VoteAction.PrepareTransaction) {
             return prepare();
         }
         throw new IllegalStateException("nothing to be carried out: " + action);

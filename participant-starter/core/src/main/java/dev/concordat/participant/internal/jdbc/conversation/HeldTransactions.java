@@ -116,7 +116,7 @@ public final class HeldTransactions implements AutoCloseable {
             held.checkSession(applicationConnection.session());
             boolean readOnly = applicationConnection.isDeclaredReadOnly();
             applicationConnection.returnToPool();
-            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.branches(), tag), held, readOnly);
+            HeldWork work = new HeldWork(scope, BranchTransaction.assignId(scope.branches(), tag), held, readOnly);
             try {
                 held.begin(work);
                 return work;

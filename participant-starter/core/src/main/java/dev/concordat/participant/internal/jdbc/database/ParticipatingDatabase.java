@@ -109,9 +109,9 @@ public final class ParticipatingDatabase {
                     }
                     boolean identityChanged = updateMetadata(source, metadata, current);
                     if (created != null) {
-                        created.branches().server().onConnection(current.database());
+                        created.branches().primaryTracker().onConnection(current.database());
                         if (current.standby()) {
-                            created.branches().server().onStandbyConnection();
+                            created.branches().primaryTracker().onStandbyConnection();
                         }
                         if (identityChanged) {
                             created.branches().clearDialectCaches();

@@ -34,7 +34,7 @@ final class PhaseTwoExecutor {
     private final PreparedBranches branches;
     private final Gid.Owner owner;
     private final FenceJournal journal;
-    private final PrimaryTracker server;
+    private final PrimaryTracker primaryTracker;
     private final DeferredCallbacks callbacks;
     private final HeldTransactions held;
 
@@ -42,18 +42,18 @@ final class PhaseTwoExecutor {
         this.branches = branches;
         this.owner = branches.owner();
         this.journal = branches.journal();
-        this.server = branches.server();
+        this.primaryTracker = branches.primaryTracker();
         this.callbacks = callbacks;
         this.held = held;
     }
 
     /** Executes one order for one branch. */
     OrderResult execute(Order order, BranchKey key, PhaseTwoPlan plan) {
-        long epoch = server.epoch();
+        long epoch = primaryTracker.epoch();
         try {
             return runPlan(order, key, plan, epoch);
         } catch (DataAccessException e) {
-            if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !server.isSamePrimarySince(epoch)) {
+            if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !primaryTracker.isSamePrimarySince(epoch)) {
                 return retryLater(order, PrimaryTracker.PRIMARY_CHANGED);
             }
             throw e;
@@ -101,11 +101,11 @@ final class PhaseTwoExecutor {
             return null;
         }
         if (mustBeDurable
-                && server.isSamePrimarySince(epoch)
+                && primaryTracker.isSamePrimarySince(epoch)
                 && !branches.store().awaitReplication(owner)) {
             return "the synchronous standby has not confirmed this branch yet";
         }
-        return server.isSamePrimarySince(epoch) ? null : PrimaryTracker.PRIMARY_CHANGED;
+        return primaryTracker.isSamePrimarySince(epoch) ? null : PrimaryTracker.PRIMARY_CHANGED;
     }
 
     /** A commit without any evidence is a hazard, unless the dialect finds that the branch may still commit. */

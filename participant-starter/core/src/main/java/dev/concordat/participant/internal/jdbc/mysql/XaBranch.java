@@ -233,17 +233,17 @@ final class XaBranch implements OpenBranch {
 
     /** The statements that prepare or commit the transaction. */
     @FunctionalInterface
-    private interface Ending {
+    private interface FinalStatements {
         void send(Connection connection, List<String> writes, boolean checkEngines) throws SQLException;
     }
 
-    private void end(Connection connection, BranchKey fenceKey, Ending ending, VoteContext context)
+    private void end(Connection connection, BranchKey fenceKey, FinalStatements finalStatements, VoteContext context)
             throws SQLException {
         List<String> writes = new ArrayList<>();
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(start.owner(), fenceKey));
         try {
-            send(ending, connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
+            send(finalStatements, connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
         } catch (SQLException e) {
             if (phase != Phase.ACTIVE
                     || MySqlErrors.of(e) != MySqlErrors.SIGNAL
@@ -251,17 +251,21 @@ final class XaBranch implements OpenBranch {
                 throw e;
             }
             temporaryTables.requireNoOtherCause(key);
-            send(ending, connection, writes, false, context);
+            send(finalStatements, connection, writes, false, context);
         }
         transitionTo(Phase.NONE);
     }
 
     private void send(
-            Ending ending, Connection connection, List<String> writes, boolean checkEngines, VoteContext context)
+            FinalStatements finalStatements,
+            Connection connection,
+            List<String> writes,
+            boolean checkEngines,
+            VoteContext context)
             throws SQLException {
         transitionTo(Phase.IN_DOUBT);
         try {
-            ending.send(connection, writes, checkEngines);
+            finalStatements.send(connection, writes, checkEngines);
         } catch (SQLException e) {
             if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
                 ConnectionCleanup.discard(connection);

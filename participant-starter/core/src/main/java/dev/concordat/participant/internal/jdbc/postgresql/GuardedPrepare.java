@@ -20,14 +20,14 @@ final class GuardedPrepare {
      *
      * @param lockTimeoutSql the statement returned by {@link #setLockTimeout} or {@link #setLockTimeoutIfUnset}
      */
-    static String sql(Gid gid, String lockTimeoutSql, FenceTable fence, String role) {
-        return guard(lockTimeoutSql, role, fence.insertWork(gid.owner(), gid.key())) + "; prepare transaction '"
+    static String sql(Gid gid, String lockTimeoutSql, FenceTable fence, String roleResetSql) {
+        return guard(lockTimeoutSql, roleResetSql, fence.insertWork(gid.owner(), gid.key())) + "; prepare transaction '"
                 + gid.format() + "'";
     }
 
     /** Returns the statements that precede PREPARE TRANSACTION, or the COMMIT of a one-phase commit. */
-    static String guard(String lockTimeoutSql, String role, String fenceInsert) {
-        return lockTimeoutSql + "; set constraints all immediate; " + role + fenceInsert;
+    static String guard(String lockTimeoutSql, String roleResetSql, String fenceInsert) {
+        return lockTimeoutSql + "; set constraints all immediate; " + roleResetSql + fenceInsert;
     }
 
     /** Returns SQL that sets the lock timeout, a duration in PostgreSQL's format, for the rest of the transaction. */

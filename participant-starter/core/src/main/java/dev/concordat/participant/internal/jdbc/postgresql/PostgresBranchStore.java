@@ -93,9 +93,9 @@ final class PostgresBranchStore implements BranchStore {
         });
     }
 
-    private static WriteResult execute(BooleanSupplier replicated) {
+    private static WriteResult execute(BooleanSupplier write) {
         try {
-            return new WriteResult(PhaseTwoPlan.Effect.DONE, replicated.getAsBoolean());
+            return new WriteResult(PhaseTwoPlan.Effect.DONE, write.getAsBoolean());
         } catch (DataAccessException e) {
             return switch (SqlStates.of(e)) {
                 // The transaction is gone or belongs to another role; the next query shows which.

@@ -105,7 +105,7 @@ class BranchPreparerTest {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -115,7 +115,7 @@ class BranchPreparerTest {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
         assertThat(fixture.hasSent(PREPARE)).isFalse();
     }
 
@@ -310,7 +310,7 @@ class BranchPreparerTest {
 
         fixture.registry.seal();
 
-        assertThat(fixture.registry.rollbackOnly())
+        assertThat(fixture.registry.rollbackCause())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("vote-refused");

@@ -109,7 +109,7 @@ class BranchStartTest {
 
         assertThatThrownBy(() -> update(stray, INSERT)).hasMessageContaining("does not reach");
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test

@@ -56,7 +56,7 @@ class EnlistingConnectionCloseTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("@Transactional");
 
-        assertThat(fixture.registry.rollbackOnly())
+        assertThat(fixture.registry.rollbackCause())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("auto-commit-write");
@@ -102,7 +102,7 @@ class EnlistingConnectionCloseTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL")
                 .hasSuppressedException(failure);
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -116,7 +116,7 @@ class EnlistingConnectionCloseTest {
         own.close();
 
         fixture.registry.seal();
-        assertThat(fixture.registry.rollbackOnly())
+        assertThat(fixture.registry.rollbackCause())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("rolled-back");

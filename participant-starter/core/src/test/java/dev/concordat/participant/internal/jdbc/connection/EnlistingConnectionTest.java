@@ -54,7 +54,7 @@ class EnlistingConnectionTest {
 
         assertThat(hasPrepared()).isTrue();
         assertThat(server.sent()).doesNotContain("commit");
-        assertThat(fixture.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackCause()).isEmpty();
     }
 
     @Test
@@ -154,7 +154,7 @@ class EnlistingConnectionTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("may be committed");
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -250,7 +250,7 @@ class EnlistingConnectionTest {
         connection.rollback();
 
         fixture.registry.seal();
-        assertThat(fixture.registry.rollbackOnly())
+        assertThat(fixture.registry.rollbackCause())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("rolled-back");

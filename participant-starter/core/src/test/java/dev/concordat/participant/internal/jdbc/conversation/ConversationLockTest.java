@@ -108,7 +108,7 @@ class ConversationLockTest {
                 .prepareEnlistments()
                 .forEach(vote -> initiator.branches().recordHeldVote(vote.branch(), vote.vote(), vote.detail()));
 
-        assertThat(initiator.branches().completionIntent())
+        assertThat(initiator.branches().sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
                         .hasSize(1));
     }
@@ -166,7 +166,7 @@ class ConversationLockTest {
         assertThat(second.get().savepoint()).isNull();
         second.get().commit();
         later.branches().seal();
-        assertThat(later.branches().rollbackOnly()).isEmpty();
+        assertThat(later.branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -177,7 +177,7 @@ class ConversationLockTest {
 
         late.branches().seal();
 
-        assertThat(late.branches().rollbackOnly()).isPresent();
+        assertThat(late.branches().rollbackCause()).isPresent();
     }
 
     @Test

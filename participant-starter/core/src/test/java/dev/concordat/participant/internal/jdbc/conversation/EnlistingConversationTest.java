@@ -149,7 +149,7 @@ class EnlistingConversationTest {
         assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
 
         assertThat(server.sent()).endsWith("rollback");
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -159,7 +159,7 @@ class EnlistingConversationTest {
         update(other);
 
         assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
-        assertThat(fixture.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackCause()).isEmpty();
     }
 
     /** Its own connection was returned to the pool. */
@@ -193,7 +193,7 @@ class EnlistingConversationTest {
 
         assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test
@@ -217,11 +217,11 @@ class EnlistingConversationTest {
         Connection inner = another();
         update(inner);
         inner.commit();
-        assertThat(fixture.registry.rollbackOnly()).isEmpty();
+        assertThat(fixture.registry.rollbackCause()).isEmpty();
 
         connection.rollback(savepoint);
 
-        assertThat(fixture.registry.rollbackOnly()).isPresent();
+        assertThat(fixture.registry.rollbackCause()).isPresent();
     }
 
     @Test

@@ -39,7 +39,7 @@ class HeldOutcomesTest {
 
         keep(call);
 
-        assertThat(call.branches().report().branches()).singleElement().satisfies(entry -> {
+        assertThat(call.branches().sealAndReport().branches()).singleElement().satisfies(entry -> {
             assertThat(entry.branch()).hasToString("1");
             assertThat(entry.instance()).isEqualTo("i-1");
         });

@@ -48,7 +48,7 @@ class HeldWorkFailureTest {
     /** Returns the reason why the global transaction cannot commit at completion. */
     private static String reason(BranchScope scope) {
         scope.branches().seal();
-        return scope.branches().rollbackOnly().map(AbortCause::reason).orElse("none");
+        return scope.branches().rollbackCause().map(AbortCause::reason).orElse("none");
     }
 
     /** Ends the transaction on another thread, which would abort the connection if it were still in use. */
@@ -118,7 +118,7 @@ class HeldWorkFailureTest {
 
         assertThatThrownBy(work::commit).isInstanceOf(SQLException.class);
 
-        assertThat(initiator.branches().rollbackOnly()).isEmpty();
+        assertThat(initiator.branches().rollbackCause()).isEmpty();
         assertThat(reason(initiator)).isEqualTo("vote-refused");
     }
 

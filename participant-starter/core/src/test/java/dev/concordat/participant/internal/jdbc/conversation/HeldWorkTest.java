@@ -52,7 +52,7 @@ class HeldWorkTest {
 
         assertThat(fixture.sent).endsWith("savepoint concordat_1", "rollback to savepoint concordat_1");
         assertThat(isOpen()).isTrue();
-        assertThat(second.scope().branches().rollbackOnly()).isEmpty();
+        assertThat(second.scope().branches().rollbackCause()).isEmpty();
     }
 
     @Test
@@ -73,7 +73,7 @@ class HeldWorkTest {
 
         outer.rollBack();
 
-        assertThat(initiator.branches().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackCause()).isPresent();
         assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("was rolled back");
     }
 
@@ -81,12 +81,12 @@ class HeldWorkTest {
     void rollbackToASavepointBeforeACallForcesAnAbort() throws SQLException {
         HeldWork outer = fixture.begin(initiator);
         outer.inspectSql("rollback to savepoint mine");
-        assertThat(initiator.branches().rollbackOnly()).isEmpty();
+        assertThat(initiator.branches().rollbackCause()).isEmpty();
         keep(ConversationFixture.call("1"));
 
         outer.inspectSql("rollback to savepoint mine");
 
-        assertThat(initiator.branches().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackCause()).isPresent();
     }
 
     @Test
@@ -111,7 +111,7 @@ class HeldWorkTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("ended by SQL");
 
-        assertThat(initiator.branches().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackCause()).isPresent();
         assertThat(isOpen()).isFalse();
     }
 

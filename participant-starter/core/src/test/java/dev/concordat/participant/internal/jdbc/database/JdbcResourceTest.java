@@ -74,7 +74,7 @@ class JdbcResourceTest {
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
         DatabaseIdentity identity = new DatabaseIdentity("server", 1);
-        resource.branches().server().onConnection(identity);
+        resource.branches().primaryTracker().onConnection(identity);
 
         assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
 

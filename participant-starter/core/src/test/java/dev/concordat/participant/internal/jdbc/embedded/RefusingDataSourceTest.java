@@ -64,7 +64,7 @@ class RefusingDataSourceTest {
         } finally {
             bound.close();
         }
-        assertThat(scope.branches().rollbackOnly()).isPresent();
+        assertThat(scope.branches().rollbackCause()).isPresent();
         assertThat(count()).isZero();
     }
 

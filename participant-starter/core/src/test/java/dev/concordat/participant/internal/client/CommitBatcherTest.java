@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Tests which commits are batched, and the result that each gets from the shared request. */
-class CommitGroupsTest {
+class CommitBatcherTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final String REFUSED = "{\"type\":\"urn:concordat:problem:not-found\"}";
@@ -32,7 +32,7 @@ class CommitGroupsTest {
     private final List<SentRequest> sent = new ArrayList<>();
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
     private final List<Runnable> scheduled = new ArrayList<>();
-    private final CommitGroups groups = new CommitGroups(now::get, this::post, (task, delay) -> scheduled.add(task));
+    private final CommitBatcher groups = new CommitBatcher(now::get, this::post, (task, delay) -> scheduled.add(task));
 
     private CompletableFuture<RequestResult> post(String path, String body, Duration timeout) {
         List<String> transactions = JsonMapper.shared()
@@ -66,7 +66,7 @@ class CommitGroupsTest {
         GroupedCommit commit =
                 new GroupedCommit(transaction, List.of(new BranchRequest("1", "bank", "prepared", null)), null);
         return groups.submit(
-                commit, new CommitGroups.SingleRequest(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
+                commit, new CommitBatcher.SingleRequest(length, TIMEOUT, () -> sent("alone", List.of(transaction))));
     }
 
     private List<CompletableFuture<RequestResult>> submit(int from, int to) {
@@ -127,7 +127,7 @@ class CommitGroupsTest {
     /** The wait limit may expire between the two calls. */
     @Test
     void commitThatJustHadToWaitSchedulesAnotherCheck() {
-        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitGroups.MAX_IN_FLIGHT);
+        CommitBatchPlan<CommitBatchPlan.Item> plan = new CommitBatchPlan<>(CommitBatcher.MAX_IN_FLIGHT);
         CommitBatchPlan.Item commit = mock();
         when(commit.isAwaited()).thenReturn(true);
         plan.add(commit);
@@ -140,15 +140,15 @@ class CommitGroupsTest {
 
     @Test
     void unresponsiveNodeGetsFewRequests() {
-        for (int i = 0; i < 3 * CommitGroups.MAX_IN_FLIGHT; i++) {
+        for (int i = 0; i < 3 * CommitBatcher.MAX_IN_FLIGHT; i++) {
             submit(i, i + 1);
             advance(CommitBatchPlan.MAX_LINGER);
         }
-        assertThat(sent).hasSize(CommitGroups.MAX_IN_FLIGHT);
+        assertThat(sent).hasSize(CommitBatcher.MAX_IN_FLIGHT);
 
         sent.get(1).response().complete(committed());
 
-        assertThat(last().transactions()).hasSize(2 * CommitGroups.MAX_IN_FLIGHT);
+        assertThat(last().transactions()).hasSize(2 * CommitBatcher.MAX_IN_FLIGHT);
     }
 
     @Test
@@ -276,7 +276,7 @@ class CommitGroupsTest {
         GroupedCommit commit = new GroupedCommit("t", List.of(), null);
 
         CompletableFuture<RequestResult> reply =
-                groups.submit(commit, new CommitGroups.SingleRequest(0, TIMEOUT, () -> {
+                groups.submit(commit, new CommitBatcher.SingleRequest(0, TIMEOUT, () -> {
                     throw new IllegalStateException("no token");
                 }));
 

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Batches the commit requests to one node according to {@link CommitBatchPlan}. Each commit shares the fate of its batch
  * (rejected, lost, delayed or duplicated), as if it had been sent alone at that moment. Thread-safe.
  */
-final class CommitGroups {
+final class CommitBatcher {
 
     /**
      * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
@@ -68,7 +68,7 @@ final class CommitGroups {
         void schedule(Runnable task, long delay);
     }
 
-    CommitGroups(LongSupplier nanos, Sender sender, Scheduler scheduler) {
+    CommitBatcher(LongSupplier nanos, Sender sender, Scheduler scheduler) {
         this.nanos = nanos;
         this.sender = sender;
         this.scheduler = scheduler;
@@ -88,8 +88,8 @@ final class CommitGroups {
     }
 
     private void sendQueued() {
-        for (List<QueuedCommit> group = next(); !group.isEmpty(); group = next()) {
-            send(group);
+        for (List<QueuedCommit> batch = next(); !batch.isEmpty(); batch = next()) {
+            send(batch);
         }
         scheduleSend();
     }
@@ -116,10 +116,10 @@ final class CommitGroups {
         }
     }
 
-    private void send(List<QueuedCommit> group) {
-        CompletableFuture<RequestResult> request = startRequest(group);
-        AtomicInteger waiters = new AtomicInteger(group.size());
-        for (QueuedCommit queued : group) {
+    private void send(List<QueuedCommit> batch) {
+        CompletableFuture<RequestResult> request = startRequest(batch);
+        AtomicInteger waiters = new AtomicInteger(batch.size());
+        for (QueuedCommit queued : batch) {
             var unused = queued.reply().whenComplete((reply, failure) -> {
                 if (waiters.decrementAndGet() == 0) {
                     request.cancel(true);
@@ -127,17 +127,17 @@ final class CommitGroups {
             });
         }
         var unused = request.whenComplete((reply, failure) ->
-                onResult(group, reply == null ? new RequestResult.Lost("given up: " + failure) : reply));
+                onResult(batch, reply == null ? new RequestResult.Lost("given up: " + failure) : reply));
     }
 
-    private CompletableFuture<RequestResult> startRequest(List<QueuedCommit> group) {
+    private CompletableFuture<RequestResult> startRequest(List<QueuedCommit> batch) {
         try {
-            if (group.size() == 1) {
-                return group.get(0).single().request().get();
+            if (batch.size() == 1) {
+                return batch.get(0).single().request().get();
             }
             List<GroupedCommit> commits =
-                    group.stream().map(QueuedCommit::commit).toList();
-            Duration maxTimeout = group.stream()
+                    batch.stream().map(QueuedCommit::commit).toList();
+            Duration maxTimeout = batch.stream()
                     .map(queued -> queued.single().timeout())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
@@ -148,29 +148,29 @@ final class CommitGroups {
         }
     }
 
-    private void onResult(List<QueuedCommit> group, RequestResult reply) {
+    private void onResult(List<QueuedCommit> batch, RequestResult reply) {
         CommitBatchPlan.Disposition disposition;
         synchronized (plan) {
-            disposition = plan.onResult(group, reply, nanos.getAsLong());
+            disposition = plan.onResult(batch, reply, nanos.getAsLong());
         }
         sendQueued();
         if (disposition == CommitBatchPlan.Disposition.SHARED_RESULT) {
-            group.forEach(queued -> queued.reply().complete(reply));
+            batch.forEach(queued -> queued.reply().complete(reply));
         } else if (disposition == CommitBatchPlan.Disposition.RESULT_PER_COMMIT
                 && reply instanceof RequestResult.Responded response) {
-            completeEach(group, response.body());
+            completeEach(batch, response.body());
         }
     }
 
-    private void completeEach(List<QueuedCommit> group, String body) {
+    private void completeEach(List<QueuedCommit> batch, String body) {
         JsonValue responses;
         try {
             responses = Json.wire().tree(body).path("answers");
         } catch (JsonException malformed) {
             responses = JsonValue.MISSING;
         }
-        for (int i = 0; i < group.size(); i++) {
-            QueuedCommit queued = group.get(i);
+        for (int i = 0; i < batch.size(); i++) {
+            QueuedCommit queued = batch.get(i);
             queued.reply().complete(read(queued.commit(), responses.path(i)));
         }
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param operator the caller's name if it acts as an operator, who may decide any transaction; otherwise null
  * @param trace the trace that the request belongs to, or null
  */
-public record CommitOrder(
+public record CommitSpec(
         TransactionId id,
         List<BranchSpec> branches,
         Duration votingTimeout,
@@ -26,18 +26,18 @@ public record CommitOrder(
         @Nullable String owner,
         @Nullable String operator,
         @Nullable TraceParent trace) {
-    public CommitOrder {
+    public CommitSpec {
         branches = List.copyOf(branches);
     }
 
     /** Creates a request without owner, operator or trace. */
-    public CommitOrder(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
+    public CommitSpec(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
         this(id, branches, votingTimeout, awaitCompletion, null, null, null);
     }
 
     /** Returns a copy with the given owner, operator and trace. */
-    CommitOrder withCaller(@Nullable String newOwner, @Nullable String newOperator, @Nullable TraceParent newTrace) {
-        return new CommitOrder(id, branches, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace);
+    CommitSpec withCaller(@Nullable String newOwner, @Nullable String newOperator, @Nullable TraceParent newTrace) {
+        return new CommitSpec(id, branches, votingTimeout, awaitCompletion, newOwner, newOperator, newTrace);
     }
 
     /** Creates the commit command with these branches. */
