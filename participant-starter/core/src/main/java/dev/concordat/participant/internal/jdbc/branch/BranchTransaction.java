@@ -39,7 +39,7 @@ public final class BranchTransaction {
     public record Location(
             PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
-    /** The key of {@code start} has the id that {@link #openBranch} assigned in {@code registry}. */
+    /** The key of {@code start} has the id that {@link #assignId} assigned in {@code registry}. */
     public BranchTransaction(BranchRegistry registry, BranchStart start, Location location, SlotAllocator.Slot slot) {
         this.registry = registry;
         this.start = start;
