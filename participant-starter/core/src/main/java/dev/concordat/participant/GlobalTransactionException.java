@@ -8,11 +8,14 @@ public abstract class GlobalTransactionException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Stands in for the id in consistent reads and read-only calls, which have none. */
+    static final TransactionId NO_ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
+
     private final String transaction;
 
     /** Creates an exception whose message is prefixed with the transaction id. */
     protected GlobalTransactionException(TransactionId transaction, String message, @Nullable Throwable cause) {
-        super("Global transaction " + transaction + ": " + message, cause);
+        super(NO_ID.equals(transaction) ? message : "Global transaction " + transaction + ": " + message, cause);
         this.transaction = transaction.value();
     }
 

@@ -1,6 +1,5 @@
 package dev.concordat.participant;
 
-import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +12,8 @@ public class SnapshotUnavailableException extends BranchRefusedException {
 
     private static final long serialVersionUID = 1L;
 
-    private final String detail;
-
     /** Creates an exception whose message states the cause. A read has no transaction id, so the id consists of zeros. */
     public SnapshotUnavailableException(String detail, @Nullable Throwable cause) {
-        super(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), detail, cause);
-        this.detail = detail;
-    }
-
-    @Override
-    public String getMessage() {
-        return "The snapshot is unavailable: " + detail;
+        super(NO_ID, "The snapshot is unavailable: " + detail, cause);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.context.BranchScope;
@@ -24,8 +25,11 @@ import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.web.client.RestClient;
@@ -109,6 +113,28 @@ class PostgresReadsIT extends ConsistentReadCases {
             row.next();
             return row.getLong(1);
         }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void readThroughAClientWithoutPropagationLogsAWarning(CapturedOutput output) throws Exception {
+        read(front, BOTH.withName("propagated"), () -> front.call(a, "jdbc"));
+        read(front, BOTH.withName("hand-built"), () -> RestClient.create()
+                .get()
+                .uri("http://127.0.0.1:" + a.port() + "/jdbc")
+                .retrieve()
+                .toBodilessEntity());
+
+        assertThat(output)
+                .contains("did not use its snapshot", "name=hand-built")
+                .doesNotContain("name=propagated");
+    }
+
+    @Test
+    void rejectionNamesNoTransaction() {
+        assertThatThrownBy(() -> read(() -> front.call(a, "add/1")))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageNotContaining("Global transaction 0");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.snapshot.Cuts;
@@ -22,6 +23,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -32,6 +35,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Runs the methods that begin a consistent read. Thread-safe. */
 public final class SnapshotReader {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReader.class);
+    private static final int MAX_WARNED = 1_000;
+
+    private final ExpiringCache<String, Boolean> warned =
+            new ExpiringCache<>(MAX_WARNED, Duration.ofHours(1), System::nanoTime);
     private final Cuts cuts;
     private final Duration defaultTimeout;
     private final Supplier<@Nullable SnapshotOrders> ownDatabases;
@@ -83,7 +91,10 @@ public final class SnapshotReader {
         try {
             CutView cut = cuts.take(request(options));
             try {
-                T result = run(BranchScope.ofSnapshot(SnapshotHeader.of(cut), System::nanoTime), callback);
+                BranchScope scope = BranchScope.ofSnapshot(SnapshotHeader.of(cut), System::nanoTime);
+                T result = run(scope, callback);
+                warnIfUnused(scope, options);
+
                 outcome = "success";
                 return result;
             } finally {
@@ -96,6 +107,16 @@ public final class SnapshotReader {
             for (Consumer<String> listener : listeners) {
                 listener.accept(outcome);
             }
+        }
+    }
+
+    /** Not a failure, because a method may have nothing to read. */
+    private void warnIfUnused(BranchScope scope, GlobalTransactionOptions options) {
+        if (!scope.wasUsed() && warned.putIfAbsent(String.valueOf(options.name()), true)) {
+            LOG.warn(
+                    "A consistent read did not use its snapshot. If it called other services, they returned current data."
+                            + " Build HTTP clients from Spring Boot's builders or declare them as beans, name={}",
+                    options.name());
         }
     }
 
