@@ -43,12 +43,12 @@ final class DatabaseReader {
 
     /** Reads the prepared transactions, and the fence rows of the given recent period. */
     DatabaseReading readRecent(Duration since) {
-        return read(connection -> fence.readRecent(connection, since));
+        return read(List.of(), connection -> fence.readRecent(connection, since));
     }
 
     /** Reads the prepared transactions, and the fence rows of these transactions regardless of age. */
     DatabaseReading readByIds(Collection<TransactionId> transactions) {
-        return read(connection -> fence.readByIds(connection, transactions));
+        return read(transactions, connection -> fence.readByIds(connection, transactions));
     }
 
     /** The fence query of one pass. */
@@ -56,7 +56,7 @@ final class DatabaseReader {
         FenceReader.Rows read(Connection connection) throws SQLException;
     }
 
-    private DatabaseReading read(FenceQuery query) {
+    private DatabaseReading read(Collection<TransactionId> transactions, FenceQuery query) {
         ProductReader product = url.product();
         try (Connection connection = product.connect(url, user, secrets)) {
             connection.setReadOnly(true);
@@ -72,7 +72,7 @@ final class DatabaseReader {
             List<PreparedBranch> prepared = new ArrayList<>(listed.branches());
             DatabaseReading.TableAccess tccTable = product.access(connection, "concordat_tcc");
             boolean tccTruncated = tccTable == DatabaseReading.TableAccess.READ
-                    && new TccReader(name, url, limits).read(connection, prepared);
+                    && new TccReader(name, url, limits).read(connection, transactions, prepared);
             DatabaseReading.TableAccess outboxTable = product.access(connection, "concordat_outbox");
             boolean outboxTruncated =
                     outboxTable == DatabaseReading.TableAccess.READ && outbox.read(connection, prepared);

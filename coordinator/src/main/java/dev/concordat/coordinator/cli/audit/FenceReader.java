@@ -79,19 +79,26 @@ final class FenceReader {
 
     /** Reads the rows of these transactions regardless of age, with {@value #BATCH_SIZE} transactions per query. */
     Rows readByIds(Connection connection, Collection<TransactionId> transactions) throws SQLException {
-        List<String> ids = transactions.stream().map(TransactionId::value).toList();
         List<FenceRow> found = new ArrayList<>();
         boolean truncated = false;
-        for (int from = 0; from < ids.size(); from += BATCH_SIZE) {
-            // Ids are validated and need no escaping. As literals they have the column's type, so its index is used.
-            String batch = ids.subList(from, Math.min(from + BATCH_SIZE, ids.size())).stream()
-                    .collect(Collectors.joining("','", "'", "'"));
+        for (String batch : idLists(transactions)) {
             truncated |= read(connection, found, SELECT_BY_IDS.formatted(batch), statement -> {
                 statement.setString(1, cluster);
                 statement.setInt(2, limits.rows() + 1);
             });
         }
         return new Rows(found, 0, truncated);
+    }
+
+    /** Returns SQL lists of the ids, which are validated and need no escaping. Literals have the column's type, so its index is used. */
+    static List<String> idLists(Collection<TransactionId> transactions) {
+        List<String> ids = transactions.stream().map(TransactionId::value).toList();
+        List<String> lists = new ArrayList<>();
+        for (int from = 0; from < ids.size(); from += BATCH_SIZE) {
+            lists.add(ids.subList(from, Math.min(from + BATCH_SIZE, ids.size())).stream()
+                    .collect(Collectors.joining("','", "'", "'")));
+        }
+        return lists;
     }
 
     /** Binds a statement's parameters. */
@@ -161,8 +168,8 @@ final class FenceReader {
     @Nullable
     Instant oldestRow(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery("select " + url.product().earliestMillis() + " from concordat_fence")) {
+                ResultSet row = statement.executeQuery(
+                        "select " + url.product().epochMillis("min(created_at)") + " from concordat_fence")) {
             row.next();
             return row.getObject(1) == null ? null : Instant.ofEpochMilli(row.getLong(1));
         }

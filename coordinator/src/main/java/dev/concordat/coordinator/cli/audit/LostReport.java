@@ -99,7 +99,10 @@ final class LostReport {
                     case ABORTED ->
                         "was ABORTED: " + rows(lostDecision, false) + ", and none is committed. Roll back the rest.";
                     case OPEN ->
-                        "took effect NOWHERE. Check what the initiator returned to its caller. If it reported a"
+                        (lostDecision.hasSteps()
+                                        ? "is a SAGA whose open steps are in effect. None is confirmed, and it cannot be resumed."
+                                        : "took effect NOWHERE.")
+                                + " Check what the initiator returned to its caller. If it reported a"
                                 + " commit, commit all branches that were not left out. Otherwise roll all of them back."
                                 + " Do the same in every database.";
                     case UNKNOWN ->
@@ -120,6 +123,10 @@ final class LostReport {
                     .append(branch.age().toSeconds())
                     .append(lostDecision.isLeftOut(branch) ? " s ago, left out:\n" : " s ago:\n");
             statements(lostDecision, branch).values().forEach(sql -> text.append(sql.indent(4)));
+            lostDecision
+                    .blockerOf(branch)
+                    .ifPresent(blocker -> text.append("    -- To cancel this step, run lost again after branch "
+                            + blocker.name().branch() + " has ended.\n"));
         }
         return text.toString();
     }
@@ -130,7 +137,7 @@ final class LostReport {
         if (!lostDecision.isLeftOut(branch) && lostDecision.outcome() != LostDecision.Outcome.ABORTED) {
             statements.put("commit", LostDecision.statement(branch, true));
         }
-        if (lostDecision.isLeftOut(branch) || lostDecision.outcome() != LostDecision.Outcome.COMMITTED) {
+        if (lostDecision.mayRollBack(branch) && lostDecision.blockerOf(branch).isEmpty()) {
             statements.put("rollback", LostDecision.statement(branch, false));
         }
         return statements;
@@ -185,6 +192,10 @@ final class LostReport {
                 item.put("gid", branch.gid());
             }
             statements(lostDecision, branch).forEach(item::put);
+            lostDecision
+                    .blockerOf(branch)
+                    .ifPresent(blocker ->
+                            item.put("waitsFor", blocker.name().branch().value()));
         }
     }
 }

@@ -193,8 +193,8 @@ final class MySqlReader implements ProductReader {
     }
 
     @Override
-    public String earliestMillis() {
-        return "timestampdiff(microsecond, '1970-01-01', min(created_at)) div 1000";
+    public String epochMillis(String timestamp) {
+        return "timestampdiff(microsecond, '1970-01-01', " + timestamp + ") div 1000";
     }
 
     @Override

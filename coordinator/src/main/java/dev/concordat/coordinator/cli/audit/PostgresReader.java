@@ -156,8 +156,8 @@ final class PostgresReader implements ProductReader {
     }
 
     @Override
-    public String earliestMillis() {
-        return "floor(extract(epoch from min(created_at)) * 1000)::bigint";
+    public String epochMillis(String timestamp) {
+        return "floor(extract(epoch from " + timestamp + ") * 1000)::bigint";
     }
 
     @Override

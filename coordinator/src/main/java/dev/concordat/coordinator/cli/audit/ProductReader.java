@@ -53,8 +53,8 @@ interface ProductReader {
     /** Returns the SQL for the milliseconds since the column {@code created_at}. */
     String ageMillis();
 
-    /** Returns the SQL for the epoch milliseconds of the earliest {@code created_at}. */
-    String earliestMillis();
+    /** Returns the SQL for the epoch milliseconds of a timestamp expression. */
+    String epochMillis(String timestamp);
 
     /** Returns the fix for an error that is specific to the product. */
     Optional<String> remedy(SQLException e);

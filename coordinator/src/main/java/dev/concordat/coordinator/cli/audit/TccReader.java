@@ -3,37 +3,57 @@ package dev.concordat.coordinator.cli.audit;
 import dev.concordat.coordinator.cli.audit.rules.BranchName;
 import dev.concordat.coordinator.cli.audit.rules.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /** Reads the open TCC branches of one database. Closed ones have a fence row like any other branch. */
 record TccReader(String database, DatabaseUrl url, ReadLimits limits) {
 
-    private String query() {
+    private String query(String rest) {
         return """
             select transaction_id, branch, participant, coordinator, name, timeout_ms, failures, last_error, state,
-                   %s as age
-            from concordat_tcc where state in ('trying', 'tried') order by created_at limit ?
-            """.formatted(url.product().ageMillis());
+                   %s as age, %s as created
+            from concordat_tcc where state in ('trying', 'tried') %s
+            """.formatted(url.product().ageMillis(), url.product().epochMillis("created_at"), rest);
     }
 
-    /** Adds the open branches up to the limit, and returns whether there are more. */
-    boolean read(Connection connection, List<PreparedBranch> found) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(query())) {
-            statement.setInt(1, limits.prepared() + 1);
-            try (ResultSet row = statement.executeQuery()) {
-                for (int read = 0; row.next(); read++) {
-                    if (read == limits.prepared()) {
-                        return true;
-                    }
-                    found.add(branch(row));
-                }
-                return false;
+    /**
+     * Adds the oldest open branches up to the limit, and returns whether there are more.
+     *
+     * @param transactions their branches are added beyond the limit, because a saga's newest step must be cancelled first
+     */
+    boolean read(Connection connection, Collection<TransactionId> transactions, List<PreparedBranch> found)
+            throws SQLException {
+        List<PreparedBranch> oldest = select(connection, "order by created_at limit " + (limits.prepared() + 1));
+        boolean truncated = oldest.size() > limits.prepared();
+        Set<TransactionId> readById = truncated ? Set.copyOf(transactions) : Set.of();
+        oldest.stream()
+                .limit(limits.prepared())
+                .filter(branch -> !readById.contains(branch.name().transaction()))
+                .forEach(found::add);
+        for (String ids : FenceReader.idLists(readById)) {
+            found.addAll(select(connection, "and transaction_id in (" + ids + ")"));
+        }
+        return truncated;
+    }
+
+    private List<PreparedBranch> select(Connection connection, String rest) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(query(rest));
+                ResultSet row = statement.executeQuery()) {
+            List<PreparedBranch> branches = new ArrayList<>();
+            while (row.next()) {
+                branches.add(branch(row));
             }
+            return branches;
         } catch (IllegalArgumentException malformed) {
             throw new ClientFailure(
                     "concordat_tcc of " + url.redacted() + " holds a row that no participant writes: "
@@ -54,6 +74,7 @@ record TccReader(String database, DatabaseUrl url, ReadLimits limits) {
                         row.getString("name"),
                         row.getInt("failures"),
                         row.getString("last_error"),
-                        row.getString("state").equals("tried")));
+                        row.getString("state").equals("tried"),
+                        Instant.ofEpochMilli(row.getLong("created"))));
     }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -222,6 +223,21 @@ class DatabaseReaderIT {
                                 .server());
             }
         }
+    }
+
+    @Test
+    void readsAllStepsOfARequestedSagaBeyondTheLimit() throws Exception {
+        run(Files.readString(Path.of("../db-migrations/src/main/resources/db/tcc/postgresql/R__concordat_tcc.sql")));
+        run(
+                "insert into concordat_tcc (transaction_id, branch, participant, coordinator, name, state, timeout_ms, created_at)"
+                        + " select '" + id(1)
+                        + "', n || '.0s.0tcc', 'bank-1', 'concordat', 'book', 'tried', 1, to_timestamp(n)"
+                        + " from generate_series(1, 3) n");
+
+        assertThat(reader(SMALL).readRecent(HOUR).prepared()).hasSize(2);
+        assertThat(reader(SMALL).readByIds(List.of(id(1))).prepared())
+                .map(step -> Objects.requireNonNull(step.tcc()).createdAt().getEpochSecond())
+                .containsExactlyInAnyOrder(1L, 2L, 3L);
     }
 
     private DatabaseReader reader(ReadLimits limits) {

@@ -27,10 +27,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the report texts that an operator reads during an incident. */
 class ReportsTest {
@@ -209,5 +212,60 @@ class ReportsTest {
                     .isInstanceOf(ClientFailure.class)
                     .hasMessageContaining(name);
         }
+    }
+
+    @Test
+    void cancelsALostSagasStepsLastFirstAfterItsPreparedBranches() {
+        prepared(1, 700, new ReportedStatus.Lost(NOW));
+        step("1", 9);
+        step("3", 2);
+        step("3.1", 1);
+        step("3.2", 3);
+        step("10", 0);
+        step("r1.1", 0);
+
+        assertThat(new LostReport(evidence(), NOW, URLS, Map.of()).text())
+                .contains("is a SAGA", "after branch 2 has ended")
+                .doesNotContain("NOWHERE", "'cancel'");
+        assertThat(rollBackInRounds()).containsExactly("2", "r1.1", "10", "3.2", "3", "3.1", "1");
+    }
+
+    @Test
+    void cancelsOnlyTheLeftOutStepsOfALostSagaThatCommitted() {
+        List.of("1", "2", "3").forEach(position -> step(position, 0));
+        fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "4", "bank-a"), true));
+
+        assertThat(new LostReport(evidence(), NOW, URLS, Map.of(id(1), Set.of("3.0s.0tcc", "4"))).text())
+                .containsOnlyOnce("'cancel'")
+                .containsPattern("'cancel'.*'2.0s.0tcc'")
+                .containsPattern("'confirm'.*'3.0s.0tcc'");
+    }
+
+    /** Adds a step to the lost saga 1, created at the given second of its database's clock. */
+    private void step(String position, int second) {
+        prepared.add(new PreparedBranch(
+                "bank_b",
+                "concordat",
+                BranchName.of(id(1).value(), position + ".0s.0tcc", "bank-b"),
+                Duration.ofDays(7),
+                Duration.ofDays(1),
+                List.of(),
+                new PreparedBranch.Tcc("book", 0, null, true, NOW.plusSeconds(second))));
+        words.put(id(1), new ReportedStatus.Lost(NOW));
+    }
+
+    /** Executes the one rollback of each report until no branch is left, and returns the branches' positions. */
+    private List<String> rollBackInRounds() {
+        List<String> positions = new ArrayList<>();
+        while (!prepared.isEmpty()) {
+            List<JsonNode> due = JsonMapper.shared()
+                    .readTree(new LostReport(evidence(), NOW, URLS, Map.of()).json())
+                    .findParents("rollback");
+            assertThat(due).hasSize(1);
+            String id = due.getFirst().path("branch").asString();
+            prepared.removeIf(branch -> branch.name().branch().value().equals(id));
+            positions.add(id.replace(".0s.0tcc", ""));
+        }
+        return positions;
     }
 }

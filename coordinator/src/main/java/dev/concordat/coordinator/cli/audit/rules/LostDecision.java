@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli.audit.rules;
 
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,29 @@ public record LostDecision(
         return (listed != null && !isListed(branch.name()))
                 || (branch.tcc() != null && !branch.tcc().voted())
                 || evidence.contains(new FenceRow(branch.database(), branch.name(), false));
+    }
+
+    /** Whether the transaction is a saga with an open step. */
+    public boolean hasSteps() {
+        return prepared.stream().anyMatch(StepOrder::isStep);
+    }
+
+    /** Whether the evidence permits rolling the branch back. */
+    public boolean mayRollBack(PreparedBranch branch) {
+        return isLeftOut(branch) || outcome() != Outcome.COMMITTED;
+    }
+
+    /** Returns the branch that must end before this step is cancelled: any that is not a step, or else the last step (R15). */
+    public Optional<PreparedBranch> blockerOf(PreparedBranch branch) {
+        if (!StepOrder.isStep(branch) || !mayRollBack(branch)) {
+            return Optional.empty();
+        }
+        return prepared.stream()
+                .filter(other -> !StepOrder.isStep(other))
+                .findFirst()
+                .or(() -> StepOrder.last(
+                        prepared.stream().filter(this::mayRollBack).toList()))
+                .filter(other -> !other.equals(branch));
     }
 
     private boolean isListed(BranchName name) {

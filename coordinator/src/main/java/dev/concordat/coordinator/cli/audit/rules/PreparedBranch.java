@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli.audit.rules;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,9 @@ public record PreparedBranch(
      * @param method the name of its {@code @TccBranch}
      * @param lastError the last failure of its confirm or cancel
      * @param voted false for an external try that has not returned, which no commit can include
+     * @param createdAt by the database's clock
      */
-    public record Tcc(String method, int failures, @Nullable String lastError, boolean voted) {}
+    public record Tcc(String method, int failures, @Nullable String lastError, boolean voted, Instant createdAt) {}
 
     /** Creates the branch of a prepared transaction. */
     public PreparedBranch(

@@ -77,7 +77,7 @@ final class EvidenceBuilder {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(5),
                 List.of(),
-                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error, true)));
+                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error, true, CREATED)));
         return tccTable(DatabaseReading.TableAccess.READ);
     }
 
@@ -285,7 +285,7 @@ final class EvidenceBuilder {
                 Duration.ofHours(1),
                 Duration.ofMinutes(10),
                 List.of(),
-                new PreparedBranch.Tcc("fee", 0, null, true)));
+                new PreparedBranch.Tcc("fee", 0, null, true, CREATED)));
         reportedStatus = new ReportedStatus.Known(new TransactionView(
                 TRANSACTION.value(),
                 null,
