@@ -61,6 +61,7 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
     boolean isAffectedBy(Effect effect) {
         return effect instanceof Effect.Deliver order
                 && order.delivery().decision() == Decision.COMMIT
+                && !order.delivery().step()
                 && contains(order.delivery().participant(), order.delivery().branch());
     }
 
@@ -69,8 +70,7 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
         for (TransactionId id : state.table().unfinished()) {
             if (state.table().find(id) instanceof Committing committing) {
                 committing.branches().all().stream()
-                        .filter(branch ->
-                                branch.isOpen() && !branch.awaitsCancel(Decision.COMMIT) && contains(branch.spec()))
+                        .filter(branch -> branch.isOpen() && contains(branch.spec()))
                         .forEach(branch -> open.add(new OpenBranch(committing, branch)));
             }
         }
@@ -78,7 +78,7 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
     }
 
     private boolean contains(BranchSpec branch) {
-        return branch.vote() != Vote.READ_ONLY && contains(branch.participant(), branch.branch());
+        return !branch.step() && branch.vote() != Vote.READ_ONLY && contains(branch.participant(), branch.branch());
     }
 
     private boolean contains(ParticipantName participant, BranchId branch) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.coordinator.cut.CutCall.Response;
 import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.runtime.CutOrders.Consent;
+import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Protocol;
@@ -226,6 +227,20 @@ class CutSchedulerTest implements CutEnvironment {
         export();
 
         assertThat(reader.resultNow().failure()).isNull();
+    }
+
+    @Test
+    void drainDoesNotWaitForAStepWhateverItsId() {
+        BranchSpec vote = branch("1", "a");
+        apply(new Command.Begin(COMMIT.id(), null, CutFixtures.TIMEOUT, null, true));
+        apply(new Command.Enlist(
+                COMMIT.id(), new BranchSpec(vote.branch(), vote.participant(), null, null, null, true), null));
+        apply(commit(1, vote));
+
+        var unused = take("a");
+        advance(10);
+
+        assertThat(sent).hasSize(1);
     }
 
     private void assertRejectedWithoutAPause(String participant, String cause) {
