@@ -129,8 +129,9 @@ function ended(transaction) {
       act: false,
     }
   }
+  const hasCancelledSteps = transaction.branches.some(branch => isToBeCancelled(transaction, branch))
   const ending = transaction.status === 'committed'
-    ? quiet('It is committed everywhere.', 'Nothing to do.')
+    ? quiet(hasCancelledSteps ? 'It is committed. Its steps without a vote are cancelled.' : 'It is committed everywhere.', 'Nothing to do.')
     : quiet(`It is aborted, because ${REASONS[transaction.reason] ?? 'an abort was decided'}.`, `Nothing to do here: ${transaction.saga ? 'its steps are cancelled' : 'none of its work took effect'}. Its initiator can do the work again.`)
   const words = transaction.timeline.find(({ event }) => event === 'abort-decided')?.detail?.split(': ').slice(1).join(': ')
   return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }
@@ -169,7 +170,9 @@ export function explain(transaction, now) {
     }
   }
   const failing = open.find(branch => branch.lastError)
-  if (!failing && Date.parse(transaction.decidedAt) + PATIENCE > now) {
+  // A cancel becomes due only when the previous one has ended.
+  const dueSince = open.every(branch => isToBeCancelled(transaction, branch)) ? transaction.timeline.at(-1).at : transaction.decidedAt
+  if (!failing && Date.parse(dueSince) + PATIENCE > now) {
     return quiet(`The decision to ${verb} is being delivered to ${list([...new Set(open.map(branch => branch.participant))])}.`, 'Nothing to do.')
   }
   const branch = failing ?? open[0]

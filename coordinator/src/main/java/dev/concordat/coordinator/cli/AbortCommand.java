@@ -59,6 +59,11 @@ final class AbortCommand implements ShellCommand {
         return response.isProblem()
                 ? new Result(
                         id.value(), false, String.valueOf(response.failure().getMessage()))
-                : new Result(id.value(), true, "Aborted. Participants roll back at their next inquiry.");
+                : new Result(
+                        id.value(),
+                        true,
+                        response.body().has("saga")
+                                ? "Aborted. Its steps are cancelled, last first."
+                                : "Aborted. Participants roll back at their next inquiry.");
     }
 }

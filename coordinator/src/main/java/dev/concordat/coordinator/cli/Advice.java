@@ -34,9 +34,16 @@ final class Advice {
                 view.branches().stream().anyMatch(branch -> branch.state().equals("resolved-by-operator"))
                         ? "The decision is to " + view.decision()
                                 + ", and the transaction has completed; an operator resolved a branch."
-                        : "It is " + view.status() + " everywhere.";
+                        : describeCompleted(view);
             default -> "";
         };
+    }
+
+    private static String describeCompleted(TransactionView view) {
+        return view.status().equals("committed")
+                        && view.branches().stream().anyMatch(branch -> Steps.isToBeCancelled(view, branch))
+                ? "It is committed. Its steps without a vote are cancelled."
+                : "It is " + view.status() + " everywhere.";
     }
 
     static List<NextStep> of(TransactionView view, Instant now) {

@@ -88,19 +88,33 @@ final class ClusterChecks {
             if (backlog.hazards() > 0) {
                 findings.add(ClusterFinding.violation(
                         backlog.participant(),
-                        pluralize(backlog.hazards(), "branch")
-                                + " there with an outcome that cannot be proven: an operator must check the data.",
+                        describeHazards(backlog),
                         NextStep.of("See one, and what to do about it:", "show", backlog.oldest())));
             } else if (isOverdue(backlog, now)) {
                 findings.add(ClusterFinding.warning(
                         backlog.participant(),
                         pluralize(backlog.branches(), "branch") + " decided but not executed there, the oldest for "
-                                + Ages.since(backlog.since(), now) + ", with their locks held"
+                                + Ages.since(backlog.since(), now) + describeImpact(backlog)
                                 + (backlog.lastError() == null ? "." : ": " + backlog.lastError() + "."),
                         NextStep.of("See the oldest, and what to do about it:", "show", backlog.oldest())));
             }
         }
         return sorted(findings);
+    }
+
+    private static String describeHazards(ParticipantBacklog backlog) {
+        if (backlog.cancels() == backlog.branches()) {
+            return pluralize(backlog.hazards(), "saga step")
+                    + " there cannot be cancelled, so earlier steps wait for an operator.";
+        }
+        return pluralize(backlog.hazards(), "branch") + " there with an outcome that cannot be proven"
+                + (backlog.cancels() == 0 ? "" : ", or whose cancel has failed") + ": an operator must check the data.";
+    }
+
+    private static String describeImpact(ParticipantBacklog backlog) {
+        return backlog.cancels() == backlog.branches()
+                ? ", so the earlier steps of their sagas wait"
+                : ", with their locks held";
     }
 
     static boolean isOverdue(ParticipantBacklog backlog, Instant now) {
@@ -144,7 +158,7 @@ final class ClusterChecks {
         return ClusterFinding.warning(
                 backlog.participant(),
                 "No instance of it is up, and it owes " + pluralize(backlog.branches(), "branch") + ", the oldest for "
-                        + Ages.since(backlog.since(), now) + ", with their locks held"
+                        + Ages.since(backlog.since(), now) + describeImpact(backlog)
                         + (backlog.lastError() == null ? "." : ": " + backlog.lastError() + "."),
                 NextStep.of(
                         "Start it: it registers automatically and receives its pending decisions. If it cannot be"

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cli;
 
+import dev.concordat.coordinator.cli.audit.rules.Steps;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Summarizes the decisions that one participant has not acknowledged.
  *
  * @param hazards how many of the branches have a heuristic outcome and wait for an operator
+ * @param cancels how many of the branches are saga steps that are due to be cancelled
  * @param since the decision time of the oldest branch
  * @param oldest the oldest transaction, preferring one with a hazard
  * @param lastError the error of the oldest branch that has one
@@ -22,6 +24,7 @@ record ParticipantBacklog(
         String participant,
         int branches,
         int hazards,
+        int cancels,
         Instant since,
         String oldest,
         @Nullable String lastError) {
@@ -68,6 +71,7 @@ record ParticipantBacklog(
                 branch.participant(),
                 1,
                 isHazard(branch) ? 1 : 0,
+                Steps.isToBeCancelled(view, branch) ? 1 : 0,
                 decidedAt(view),
                 view.transaction(),
                 branch.lastError());
@@ -79,6 +83,7 @@ record ParticipantBacklog(
                 participant,
                 branches + later.branches,
                 hazards + later.hazards,
+                cancels + later.cancels,
                 since,
                 hazards == 0 && later.hazards > 0 ? later.oldest : oldest,
                 lastError == null ? later.lastError : lastError);

@@ -51,7 +51,6 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
         private final LogTime stuckBefore;
         private final SortedMap<ParticipantName, ParticipantTotals> byParticipant = new TreeMap<>();
         private int active;
-        private int undecided;
         private int committing;
         private int aborting;
         private int stuck;
@@ -76,6 +75,8 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
                     .toList();
             List<StuckTransactions.StuckParticipant> shown =
                     participants.subList(0, Math.min(participants.size(), MAX_PARTICIPANTS_SHOWN));
+            int undecided = state.expiredAt(stuckBefore.minus(Duration.ofMillis(1)), Integer.MAX_VALUE)
+                    .size();
             return new InFlightSummary(
                     active + state.table().activeSagas(),
                     committing,
@@ -90,10 +91,7 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
 
         private void add(GlobalTransaction transaction) {
             switch (transaction) {
-                case Active begun -> {
-                    active++;
-                    undecided += begun.deadline().isBefore(stuckBefore) ? 1 : 0;
-                }
+                case Active begun -> active++;
                 case Undelivered decided -> add(decided);
                 case Finished finished -> {
                     // Never among the unfinished transactions.
@@ -109,7 +107,7 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             }
             boolean hasStuckBranch = false;
             for (Branch branch : decided.branches().all()) {
-                if (decided.blockerOf(branch) == null && isStuck(branch, decided.decidedAt())) {
+                if (decided.blockerOf(branch) == null && isStuck(branch, dueSince(decided, branch))) {
                     hasStuckBranch = true;
                     byParticipant
                             .computeIfAbsent(branch.participant(), name -> new ParticipantTotals())
@@ -122,10 +120,17 @@ record InFlightSummary(int active, int committing, int aborting, StuckTransactio
             }
         }
 
-        private boolean isStuck(Branch branch, LogTime decidedAt) {
+        /** A cancel becomes due only when the previous one has ended, so a long chain that makes progress is not stuck. */
+        private static LogTime dueSince(Undelivered decided, Branch branch) {
+            return branch.awaitsCancel(decided.decision())
+                    ? decided.timeline().events().getLast().at()
+                    : decided.decidedAt();
+        }
+
+        private boolean isStuck(Branch branch, LogTime dueSince) {
             return switch (branch.state()) {
                 case HAZARD -> true;
-                case ENLISTED, PREPARED -> branch.delivery().lastError() != null || decidedAt.isBefore(stuckBefore);
+                case ENLISTED, PREPARED -> branch.delivery().lastError() != null || dueSince.isBefore(stuckBefore);
                 case READ_ONLY, COMMITTED, ABORTED, RESOLVED -> false;
             };
         }

@@ -71,6 +71,8 @@ record HistoryRow(
                         view.completedAt(),
                         List.of(),
                         List.of(),
-                        true));
+                        true,
+                        null,
+                        view.saga()));
     }
 }

@@ -6,6 +6,7 @@ import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.Aborted;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
@@ -92,11 +93,20 @@ final class CoordinatorMeters implements AppliedListener {
     }
 
     private double oldestLock(Class<? extends LockHolder> kind) {
-        return secondsSince(log.applied().locks().locks().stream()
-                .filter(lock -> kind.isInstance(lock.holder()))
+        CoordinatorState state = log.applied();
+        return secondsSince(state.locks().locks().stream()
+                .filter(lock -> kind.isInstance(lock.holder()) && !isUncontendedSagaLock(state, lock))
                 .map(Lock::acquiredAt)
                 .min(Comparator.naturalOrder())
                 .orElse(null));
+    }
+
+    /** An active saga may hold a lock for days by design, which needs an alert only if a request waits for it. */
+    private static boolean isUncontendedSagaLock(CoordinatorState state, Lock lock) {
+        return lock.holder() instanceof LockHolder.Transaction holder
+                && state.table().find(holder.id()) instanceof Active active
+                && active.isSaga()
+                && state.locks().waitersFor(lock.name()).isEmpty();
     }
 
     private void registerLogGauges(NodeVitals vitals) {

@@ -23,7 +23,7 @@ public enum CoordinatorMetric implements MeterDocumentation {
     BLOCKED_SAGAS(
             "concordat.sagas.blocked",
             Meter.Type.GAUGE,
-            "Compensating sagas whose current cancel has failed or waits for an operator"),
+            "Compensating sagas whose current cancel or rollback has failed or waits for an operator"),
     OUTSTANDING("concordat.deliveries.outstanding", Meter.Type.GAUGE, "Branches that have not acknowledged a decision"),
     OLDEST_DECISION(
             "concordat.deliveries.oldest.age",
@@ -50,7 +50,7 @@ public enum CoordinatorMetric implements MeterDocumentation {
     OLDEST_LOCK(
             "concordat.locks.oldest.age",
             Meter.Type.GAUGE,
-            "Seconds since the oldest transaction lock was acquired; 0 if there is none",
+            "Seconds since the oldest transaction lock was acquired; 0 if there is none. An active saga's lock counts only while a request waits for it",
             "seconds"),
     OLDEST_TIMED_LOCK(
             "concordat.locks.timed.oldest.age",

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hazards the number of branches with a heuristic outcome, which wait for an operator
  * @param oldestDecision the time of the oldest decision that some branch has not executed; null if there is none
  * @param compensating the number of sagas with a step to cancel
- * @param blocked how many of those have a cancel that has failed
+ * @param blocked how many of those wait for a branch whose delivery has failed
  */
 record OutstandingDeliveries(int hazards, @Nullable LogTime oldestDecision, int compensating, int blocked) {
 
@@ -34,14 +34,20 @@ record OutstandingDeliveries(int hazards, @Nullable LogTime oldestDecision, int 
             for (Branch branch : undelivered.branches().all()) {
                 hazards += branch.state() == BranchState.HAZARD ? 1 : 0;
             }
-            if (undelivered.isSaga()) {
-                List<Branch> steps = undelivered.branches().all().stream()
-                        .filter(branch -> branch.awaitsCancel(undelivered.decision()))
-                        .toList();
-                compensating += steps.isEmpty() ? 0 : 1;
-                blocked += steps.stream().anyMatch(step -> step.delivery().lastError() != null) ? 1 : 0;
+            List<Branch> branches = undelivered.branches().all();
+            if (undelivered.isSaga()
+                    && branches.stream().anyMatch(branch -> branch.awaitsCancel(undelivered.decision()))) {
+                compensating++;
+                blocked += branches.stream().anyMatch(branch -> blocksCompensation(undelivered, branch)) ? 1 : 0;
             }
         }
         return new OutstandingDeliveries(hazards, oldest, compensating, blocked);
+    }
+
+    /** Whether the branch has failed and cancels wait for it. They wait for every branch except a step that is being confirmed. */
+    private static boolean blocksCompensation(Undelivered saga, Branch branch) {
+        return branch.isOpen()
+                && branch.delivery().lastError() != null
+                && (!branch.isStep() || branch.awaitsCancel(saga.decision()));
     }
 }

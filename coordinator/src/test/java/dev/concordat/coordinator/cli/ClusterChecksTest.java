@@ -164,7 +164,7 @@ class ClusterChecksTest {
 
         private ParticipantBacklog waiting(int hazards, int seconds) {
             return new ParticipantBacklog(
-                    "bank-b", 3, hazards, NOW.minusSeconds(seconds), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone");
+                    "bank-b", 3, hazards, 0, NOW.minusSeconds(seconds), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone");
         }
 
         @Test
@@ -193,7 +193,7 @@ class ClusterChecksTest {
                                     new ParticipantReading("c", 1, 0, 2, "open"),
                                     new ParticipantReading("d", 1, 1, 0, "open")),
                             List.of(new ParticipantBacklog(
-                                    "c", 2, 0, NOW.minusSeconds(5), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone")),
+                                    "c", 2, 0, 0, NOW.minusSeconds(5), "01M7Z66XP0TCR9DVA21MSKNSQF", "gone")),
                             NOW))
                     .extracting(clusterFinding -> clusterFinding.severity() + " " + clusterFinding.subject())
                     .containsExactly("WARNING c", "WARNING d", "NOTE b");

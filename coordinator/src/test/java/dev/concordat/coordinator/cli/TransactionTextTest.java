@@ -132,8 +132,8 @@ class TransactionTextTest {
 
         assertThat(ParticipantBacklog.of(List.of(younger, older)))
                 .containsExactly(
-                        new ParticipantBacklog("bank-b", 1, 1, CREATED.plusSeconds(1), ID, "x"),
-                        new ParticipantBacklog("bank-a", 2, 0, CREATED.plusSeconds(1), ID, "gone"));
+                        new ParticipantBacklog("bank-b", 1, 1, 0, CREATED.plusSeconds(1), ID, "x"),
+                        new ParticipantBacklog("bank-a", 2, 0, 0, CREATED.plusSeconds(1), ID, "gone"));
     }
 
     @Test

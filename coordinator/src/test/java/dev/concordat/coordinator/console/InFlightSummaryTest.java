@@ -132,6 +132,33 @@ class InFlightSummaryTest {
                 .isEqualTo(new InFlightSummary(0, 0, 0, new StuckTransactions(0, null, 0, List.of(), 0)));
     }
 
+    @Test
+    void cancelIsStuckOnlyIfItsOwnTurnIsOverdue() {
+        TransactionId id = id();
+        apply(new Command.Begin(id, null, Duration.ofDays(1), null, true));
+        for (String step : List.of("2", "1")) {
+            apply(new Command.Enlist(
+                    id, new BranchSpec(new BranchId(step), new ParticipantName("bank"), null, null, null, true), null));
+        }
+        apply(new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of()));
+        Instant turn = START.plusSeconds(60);
+        state = Protocol.apply(state, new Command.Acknowledge(id, ONE), new LogTime(turn.toEpochMilli()))
+                .state();
+
+        assertThat(InFlightSummary.of(state, turn.plusSeconds(5)).stuck().transactions())
+                .isZero();
+        assertThat(only(InFlightSummary.of(state, turn.plusSeconds(6)).stuck()).branch())
+                .isEqualTo("2");
+    }
+
+    @Test
+    void countsASagaThatIsUndecidedAfterItsDeadline() {
+        apply(new Command.Begin(id(), null, Duration.ofSeconds(1), null, true));
+
+        assertThat(InFlightSummary.of(state, START.plusSeconds(60)).stuck().undecided())
+                .isOne();
+    }
+
     private static StuckTransactions.StuckBranch only(StuckTransactions stuckTransactions) {
         assertThat(stuckTransactions.debtors()).hasSize(1);
         assertThat(stuckTransactions.debtors().getFirst().shown()).hasSize(1);

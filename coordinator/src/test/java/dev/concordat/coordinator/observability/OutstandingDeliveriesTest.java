@@ -9,9 +9,11 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Protocol;
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,23 @@ class OutstandingDeliveriesTest {
 
         assertThat(CoordinatorMeters.followerLag(status)).isEqualTo(60);
         assertThat(CoordinatorMeters.followerLag(status(null, null, null))).isZero();
+    }
+
+    @Test
+    void sagaIsBlockedByAPreparedBranchThatCannotRollBack() {
+        ParticipantName bank = new ParticipantName("bank");
+        BranchSpec prepared = new BranchSpec(new BranchId("2"), bank, null, Vote.PREPARED);
+        apply(new Command.Begin(Samples.id(1), null, Duration.ofMinutes(1), null, true), 1);
+        apply(
+                new Command.Enlist(
+                        Samples.id(1), new BranchSpec(new BranchId("1"), bank, null, null, null, true), null),
+                1);
+        apply(new Command.DecideAbort(Samples.id(1), AbortReason.REQUESTED, null, List.of(prepared)), 1);
+        assertThat(OutstandingDeliveries.of(state).blocked()).isZero();
+
+        apply(new Command.ReportFailure(Samples.id(1), prepared.branch(), "no connection", NOW), 2);
+
+        assertThat(OutstandingDeliveries.of(state).blocked()).isOne();
     }
 
     private static LogStatus status(@Nullable Long... matches) {

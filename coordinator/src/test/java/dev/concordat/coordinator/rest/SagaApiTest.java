@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -89,6 +90,7 @@ class SagaApiTest {
 
             awaitStates(id, "aborted", "committed", "aborted");
             assertThat(node.get("/v1/transactions/" + id).text("status")).isEqualTo("committed");
+            assertThat(shell("show", id)).contains("steps without a vote are cancelled");
         }
     }
 
@@ -100,7 +102,7 @@ class SagaApiTest {
             String id = beginSaga();
             enlist(id, "flights", flights, "1");
             enlist(id, "hotels", hotels, "2", "3");
-            post(id, "abort", "{}");
+            assertThat(shell("abort", id)).contains("last first");
             awaitStates(id, "enlisted", "enlisted", "hazard");
 
             String inquiry = "{\"inquiries\":[{\"transaction\":\"" + id + "\",\"branch\":\"1\",\"expired\":true}]}";
@@ -112,6 +114,7 @@ class SagaApiTest {
             assertThat(shell("show", id))
                     .contains("saga " + id, "after branch 3", "hotels cannot cancel it", "no refund")
                     .doesNotContain("delivered to flights");
+            assertThat(shell("doctor")).contains("1 saga step there cannot be cancelled");
 
             assertThat(shell("resolve", id, "3", "--outcome=aborted", "--reason=refunded", "--yes"))
                     .contains("Done");
@@ -120,6 +123,34 @@ class SagaApiTest {
             shell("retry", id);
             awaitStates(id, "aborted", "aborted", "resolved-by-operator");
         }
+    }
+
+    @Test
+    void lockOfAnActiveSagaHasAnAgeOnlyWhileARequestWaitsForIt() throws Exception {
+        String id = beginSaga();
+        assertThat(node.put("/v1/transactions/" + id + "/locks", "{\"names\":[\"seat\"]}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(gauge("concordat_locks_oldest_age_seconds")).isZero();
+
+        FutureTask<RunningNode.Response> waiter =
+                new FutureTask<>(() -> node.put("/v1/locks/seat", "{\"holder\":\"h\",\"ttl\":\"1s\",\"wait\":\"2m\"}"));
+        Thread.startVirtualThread(waiter);
+        eventually(() -> gauge("concordat_locks_oldest_age_seconds") > 0);
+
+        post(id, "abort", "{}");
+        assertThat(waiter.get().status()).isEqualTo(200);
+    }
+
+    private static double gauge(String name) {
+        return node.get("/actuator/prometheus")
+                .response()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String beginSaga() {
