@@ -3,7 +3,9 @@ package dev.concordat.coordinator.security;
 import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +51,11 @@ public final class AllowedUrls {
 
     private static final Pattern ILLEGAL_IN_QUERY =
             Pattern.compile("[^A-Za-z0-9._~!$&'()*+,;=:@/?%\\[\\]-]|%(?![0-9A-Fa-f]{2})");
+
+    private static final Pattern ESCAPE = Pattern.compile("%[0-9A-Fa-f]{2}");
+
+    /** Matches a decoded path segment with which a server could leave the allowed path. */
+    private static final Pattern AMBIGUOUS_SEGMENT = Pattern.compile("[/\\\\;%?#\\p{Cc}\\x{FFFD}]|^[. ]+$");
 
     private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.{1,2}/");
 
@@ -113,12 +120,27 @@ public final class AllowedUrls {
                 .replaceAll(illegal -> escapes.formatHex(illegal.group().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Like {@link #refusalOf}, for a URL that may have a query. */
+    /** Like {@link #refusalOf}, for a URL that may have a query, and escapes below the allowed path. */
     public @Nullable String refusalOfLink(String url) {
         int query = url.contains("?") ? url.indexOf('?') : url.length();
         return ILLEGAL_IN_QUERY.matcher(url).find(query)
                 ? "its query has a character that must be percent-encoded"
-                : refusalOf(url.substring(0, query));
+                : refusalOfEscaped(url.substring(0, query));
+    }
+
+    private @Nullable String refusalOfEscaped(String url) {
+        String refusal = refusalOf(ESCAPE.matcher(url).replaceAll("_"));
+        if (refusal != null || !url.contains("%")) {
+            return refusal;
+        }
+        int firstEscapedSegment = url.lastIndexOf('/', url.indexOf('%')) + 1;
+        boolean ambiguous = Stream.of(url.substring(firstEscapedSegment).split("/", -1))
+                .map(segment ->
+                        Normalizer.normalize(URLDecoder.decode(segment, StandardCharsets.UTF_8), Normalizer.Form.NFKC))
+                .anyMatch(AMBIGUOUS_SEGMENT.asPredicate());
+        return ambiguous
+                ? "its path encodes a separator, a control character, a segment of dots or invalid UTF-8"
+                : refusalOf(url.substring(0, firstEscapedSegment));
     }
 
     /**
