@@ -240,6 +240,7 @@
           <include>limitations.md</include>
           <include>locks.md</include>
           <include>consistent-reads.md</include>
+          <include>lra.md</include>
           <include>metrics.md</include>
           <include>operations.md</include>
           <include>performance.md</include>

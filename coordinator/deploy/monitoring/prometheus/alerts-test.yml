@@ -125,6 +125,28 @@ tests:
       - eval_time: 2m
         alertname: ConcordatParticipantOutOfReach
         exp_alerts: []
+  - name: ConcordatLraNeedsOperator is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_lras_blocked{job="concordat-coordinator",instance="n1"}', values: '1x60'}
+      - {series: 'concordat_lras_failed{job="concordat-coordinator",instance="n1"}', values: '2x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatLraNeedsOperator
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: '3 LRAs are blocked or have failed'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#an-lra-is-blocked-or-has-failed
+  - name: ConcordatLraNeedsOperator is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_lras_blocked{job="concordat-coordinator",instance="n1"}', values: '0x30 1x30'}
+      - {series: 'concordat_lras_failed{job="concordat-coordinator",instance="n1"}', values: '0x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatLraNeedsOperator
+        exp_alerts: []
   - name: ConcordatNodeLagsBehind is raised
     interval: 5s
     input_series:

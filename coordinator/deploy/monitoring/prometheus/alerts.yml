@@ -52,6 +52,14 @@ groups:
           summary: '{{ $value }} participants are unreachable, and their circuits are open'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-participant-is-out-of-reach
 
+      - alert: ConcordatLraNeedsOperator
+        expr: max by (job) (concordat_lras_blocked + concordat_lras_failed) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} LRAs are blocked or have failed'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#an-lra-is-blocked-or-has-failed
+
       - alert: ConcordatNodeLagsBehind
         expr: concordat_log_behind > 1000 or concordat_log_follower_lag > 10000
         for: 2m

@@ -61,7 +61,7 @@ class ArchitectureTest {
             Map.entry(
                     "web",
                     List.of("lra", "cut", "deadlock", "rest", "cluster", "history", "console", "docs", "config")),
-            Map.entry("observability", List.of("cut", "deadlock", "config")),
+            Map.entry("observability", List.of("lra", "cut", "deadlock", "config")),
             Map.entry("dispatch", List.of("lra", "config")),
             Map.entry("deadline", List.of("config")),
             Map.entry("discovery", List.of("config")),

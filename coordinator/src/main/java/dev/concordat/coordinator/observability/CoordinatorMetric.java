@@ -64,6 +64,14 @@ public enum CoordinatorMetric implements MeterDocumentation {
             Meter.Type.GAUGE,
             "Cuts that this node took as the leader and that still have readers"),
     CUT_PAUSE("concordat.cuts.pause", Meter.Type.TIMER, "Time for which a cut held back commits on this leader"),
+    ACTIVE_LRAS("concordat.lras.active", Meter.Type.GAUGE, "Top-level LRAs that are neither closed nor cancelled"),
+    RECOVERING_LRAS("concordat.lras.recovering", Meter.Type.GAUGE, "Top-level LRAs with a pending callback"),
+    BLOCKED_LRAS(
+            "concordat.lras.blocked",
+            Meter.Type.GAUGE,
+            "Top-level LRAs with a callback that is unfinished after ten attempts, or still active after a restore"),
+    FAILED_LRAS(
+            "concordat.lras.failed", Meter.Type.GAUGE, "Top-level LRAs with a failure, until an operator deletes them"),
     LOG_APPEND("concordat.log.append", Meter.Type.TIMER, "Time from proposing an entry to applying it on this node"),
     LOG_APPLIED_INDEX("concordat.log.applied.index", Meter.Type.GAUGE, "Last entry applied on this node"),
     LOG_BEHIND(
