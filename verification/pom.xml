@@ -18,6 +18,23 @@
     <module>support</module>
   </modules>
 
+  <build>
+    <plugins>
+      <!-- Formats the module lra, which has no parent and is not in the default build. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes combine.children="append">
+              <include>lra/src/*/java/**/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>all-modules</id>
