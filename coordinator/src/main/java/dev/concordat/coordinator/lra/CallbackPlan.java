@@ -3,7 +3,6 @@ package dev.concordat.coordinator.lra;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,8 @@ final class CallbackPlan {
         Progress progress = participant.progress();
         Links links = participant.links();
         if (participant.isOutstanding(lra.status())) {
-            if (progress.state() == Progress.State.CALLED && links.has(Relation.STATUS)) {
+            if (progress.state() == Progress.State.CALLED
+                    && (links.has(Relation.STATUS) || progress.location() != null)) {
                 return Relation.STATUS;
             }
             return lra.status().isClose() ? Relation.COMPLETE : Relation.COMPENSATE;
@@ -71,7 +71,9 @@ final class CallbackPlan {
     /** Applies a result, unless it is obsolete: for example that of a completion whose LRA has since been cancelled. */
     static LraTree record(LraTree tree, LraCallback callback, CallbackResult result, long retryAt) {
         return current(tree, callback)
-                .map(participant -> withStatusLink(tree, participant, result.statusUrl()))
+                .map(participant -> callback.isCompleteOrCompensate()
+                        ? withLocation(tree, participant, result.statusUrl())
+                        : participant)
                 .map(participant ->
                         tree.replace(participant.with(next(participant.progress(), callback, result, retryAt))))
                 .orElse(tree);
@@ -91,12 +93,11 @@ final class CallbackPlan {
                 .findFirst();
     }
 
-    private static Participant withStatusLink(LraTree tree, Participant participant, @Nullable String url) {
-        return url == null
-                        || participant.links().has(Relation.STATUS)
-                        || !LraLimit.TEXT.allows(tree.textLength() + url.length())
-                ? participant
-                : participant.updated(new Links(Map.of(Relation.STATUS, url)), "");
+    private static Participant withLocation(LraTree tree, Participant participant, @Nullable String url) {
+        boolean usable = url != null
+                && !participant.links().has(Relation.STATUS)
+                && LraLimit.TEXT.allows(tree.textLength() + url.length());
+        return participant.with(participant.progress().withLocation(usable ? url : null));
     }
 
     private static Progress next(Progress progress, LraCallback callback, CallbackResult result, long retryAt) {

@@ -27,9 +27,12 @@ record CallbackResult(Kind kind, String detail, @Nullable String statusUrl) {
         if (code == 410) {
             return Kind.DONE;
         }
+        boolean closing = callback.lra().status().isClose();
+        // Helidon sends 202 for a method that returns ParticipantStatus.Completed.
+        int correctedCode = code == 202 && status.equals("Completed") ? 200 : code;
         return switch (callback.relation()) {
-            case COMPLETE, COMPENSATE -> ofCall(code, status);
-            case STATUS -> ofStatus(code, status, callback.lra().status().isClose());
+            case COMPLETE, COMPENSATE -> ofCall(closing ? correctedCode : code, status);
+            case STATUS -> ofStatus(correctedCode, status, closing);
             case FORGET, AFTER, LEAVE -> isSuccess(code) ? Kind.DONE : Kind.UNFINISHED;
         };
     }
@@ -48,7 +51,8 @@ record CallbackResult(Kind kind, String detail, @Nullable String statusUrl) {
 
     /** Interprets a status. If the link is unusable, repeating the call is the only way to learn the result. */
     private static Kind ofStatus(int code, String status, boolean closing) {
-        if (code != 200) {
+        // Helidon reports a failure with 409 on this link too.
+        if (code != 200 && !(code == 409 && status.startsWith("FailedTo"))) {
             return code == 202 || code >= 500 ? Kind.UNFINISHED : Kind.NOT_RECEIVED;
         }
         return switch (status) {

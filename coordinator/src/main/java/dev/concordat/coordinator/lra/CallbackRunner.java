@@ -12,9 +12,6 @@ final class CallbackRunner {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(CallbackRunner.class);
 
-    /** Reached after about a minute of back-off. */
-    private static final int ATTEMPTS_BEFORE_WARNING = 10;
-
     private final LraStore store;
     private final BiFunction<LraTree, LraCallback, CallbackResult> sender;
     private final BackOff backOff;
@@ -57,7 +54,7 @@ final class CallbackRunner {
                     .addKeyValue("lra", tree.url(id))
                     .addKeyValue("participant", callback.participant().id())
                     .log("An LRA participant failed to complete or compensate: repair its data, then delete the LRA");
-        } else if (result.kind() != CallbackResult.Kind.DONE && attempts == ATTEMPTS_BEFORE_WARNING) {
+        } else if (result.kind() != CallbackResult.Kind.DONE && attempts == Progress.BLOCKED_ATTEMPTS) {
             LOGGER.atWarn()
                     .addKeyValue("lra", tree.url(id))
                     .addKeyValue("participant", callback.participant().id())

@@ -1,20 +1,39 @@
 package dev.concordat.coordinator.lra;
 
+import dev.concordat.coordinator.dispatch.http.GatewaySettings;
 import dev.concordat.coordinator.dispatch.http.TextClient;
 import dev.concordat.coordinator.security.AllowedUrls;
+import java.io.IOException;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sends callbacks over HTTP. */
-final class CallbackSender {
+final class CallbackSender implements AutoCloseable {
 
-    private final TextClient client;
+    private final GatewaySettings settings;
     private final AllowedUrls allowed;
+    private @Nullable TextClient client;
 
-    CallbackSender(TextClient client, AllowedUrls allowed) {
-        this.client = client;
+    CallbackSender(GatewaySettings settings, AllowedUrls allowed) {
+        this.settings = settings;
         this.allowed = allowed;
+    }
+
+    /** Creates the client on first use, so that a cluster without LRAs does not start its threads. */
+    private synchronized TextClient client() {
+        if (client == null) {
+            client = new TextClient("lra", settings, allowed);
+        }
+        return client;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (client != null) {
+            client.close();
+        }
     }
 
     CallbackResult send(LraTree tree, LraCallback callback) {
@@ -24,10 +43,11 @@ final class CallbackSender {
                 new CallbackResult(
                         CallbackResult.interpret(callback, response.status(), response.body()),
                         prefix + "HTTP " + response.status(),
-                        statusUrl(response));
+                        statusUrl(callback, response));
+            // A Location may name an instance that is gone for good, so the call is repeated if it is unreachable.
             case TextClient.Failure failure ->
                 new CallbackResult(
-                        callback.isCompleteOrCompensate() && !failure.mayHaveArrived()
+                        (callback.isCompleteOrCompensate() || callback.queriesLocation()) && !failure.mayHaveArrived()
                                 ? CallbackResult.Kind.NOT_RECEIVED
                                 : CallbackResult.Kind.UNFINISHED,
                         prefix + failure.reason(),
@@ -37,12 +57,15 @@ final class CallbackSender {
 
     private TextClient.Result request(LraCallback callback, Map<String, String> headers) {
         return switch (callback.relation()) {
-            case COMPLETE, COMPENSATE, LEAVE -> client.send("PUT", callback.url(), headers, "");
+            case COMPLETE, COMPENSATE, LEAVE -> client().send("PUT", callback.url(), headers, "");
             case AFTER ->
-                client.send(
-                        "PUT", callback.url(), headers, callback.lra().status().wireName());
-            case STATUS -> client.send("GET", callback.url(), headers, null);
-            case FORGET -> client.send("DELETE", callback.url(), headers, null);
+                client().send(
+                                "PUT",
+                                callback.url(),
+                                headers,
+                                callback.lra().status().wireName());
+            case STATUS -> client().send("GET", callback.url(), headers, null);
+            case FORGET -> client().send("DELETE", callback.url(), headers, null);
         };
     }
 
@@ -60,13 +83,17 @@ final class CallbackSender {
         return headers;
     }
 
-    private @Nullable String statusUrl(TextClient.Response response) {
-        String url = response.location();
-        return response.status() == 202
-                        && url != null
-                        && LraLimit.LINK.allows(url.length())
-                        && allowed.refusalOfLink(url) == null
-                ? url
-                : null;
+    /** Returns the {@code Location} of a 202 response, or null if it cannot be called. */
+    private @Nullable String statusUrl(LraCallback callback, TextClient.Response response) {
+        String location = response.location();
+        if (response.status() != 202 || location == null || location.isEmpty()) {
+            return null;
+        }
+        try {
+            String url = URI.create(callback.url()).resolve(location).toString();
+            return LraLimit.LINK.allows(url.length()) && allowed.refusalOfLink(url) == null ? url : null;
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
     }
 }

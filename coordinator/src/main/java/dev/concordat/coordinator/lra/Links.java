@@ -3,6 +3,7 @@ package dev.concordat.coordinator.lra;
 import dev.concordat.coordinator.security.AllowedUrls;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -17,6 +18,7 @@ record Links(Map<Relation, String> urls) {
     private static final String PARAMETER_SYNTAX =
             "\\s*+;\\s*+([\\w*-]++)\\s*+(?:=\\s*+(?:\"([^\"]*+)\"|([^\\s;,\"]*+)))?";
     private static final Pattern PARAMETER = Pattern.compile(PARAMETER_SYNTAX);
+    private static final Pattern ORIGIN = Pattern.compile("^\\w+://[\\w.-]+");
     private static final Pattern LINK =
             Pattern.compile("\\G\\s*+<([^<>]*+)>((?:" + PARAMETER_SYNTAX + "){0,16})\\s*+(?:,|$)");
 
@@ -70,12 +72,14 @@ record Links(Map<Relation, String> urls) {
     }
 
     /**
-     * Merges repeated slashes in the path, which JAX-RS clients produce for a resource at the root, and encodes the
-     * query, in which Camel sends a saga's options as they are.
+     * Converts the host to lower case, merges the repeated slashes that JAX-RS clients produce for a resource at the
+     * root, and encodes the query, in which Camel sends a saga's options as they are.
      */
     private static String normalize(String url) {
         int pathEnd = url.contains("?") ? url.indexOf('?') : url.length();
-        return url.substring(0, pathEnd).replaceAll("(?<!:)//+", "/") + AllowedUrls.encodeQuery(url.substring(pathEnd));
+        String base = ORIGIN.matcher(url.substring(0, pathEnd))
+                .replaceFirst(origin -> origin.group().toLowerCase(Locale.ROOT));
+        return base.replaceAll("(?<!:)//+", "/") + AllowedUrls.encodeQuery(url.substring(pathEnd));
     }
 
     /** Returns these links after checking that the coordinator may call each of them. */

@@ -6,7 +6,15 @@ import java.util.Objects;
 record LraCallback(Lra lra, Participant participant, Relation relation) {
 
     String url() {
-        return Objects.requireNonNull(participant.links().urls().get(relation));
+        return Objects.requireNonNull(
+                queriesLocation()
+                        ? participant.progress().location()
+                        : participant.links().urls().get(relation));
+    }
+
+    /** Whether the {@code Location} of a 202 response serves as the status link. */
+    boolean queriesLocation() {
+        return relation == Relation.STATUS && !participant.links().has(Relation.STATUS);
     }
 
     long dueAt() {

@@ -5,8 +5,6 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
-import java.util.Optional;
-import java.util.function.BiFunction;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -23,12 +21,19 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 final class LraController {
 
     private final LraStore store;
+    private final LraTerminator terminator;
     private final LraSettings settings;
     private final AdmissionLimiter limiter;
     private final InstantSource clock;
 
-    LraController(LraStore store, LraSettings settings, AdmissionLimiter limiter, InstantSource clock) {
+    LraController(
+            LraStore store,
+            LraTerminator terminator,
+            LraSettings settings,
+            AdmissionLimiter limiter,
+            InstantSource clock) {
         this.store = store;
+        this.terminator = terminator;
         this.settings = settings;
         this.limiter = limiter;
         this.clock = clock;
@@ -102,40 +107,15 @@ final class LraController {
     @PutMapping("/{lra}/close")
     @AllowedTo(Role.CLIENT)
     ResponseEntity<String> close(@PathVariable String lra, HttpServletRequest request) {
-        Lra result = end(LraIds.parse(lra), LraRules::close, request);
+        Lra result = terminator.end(LraIds.parse(lra), LraRules::close, request);
         return respond(result, result.status().isClose(), "close", request);
     }
 
     @PutMapping("/{lra}/cancel")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT})
     ResponseEntity<String> cancel(@PathVariable String lra, HttpServletRequest request) {
-        Lra result = end(LraIds.parse(lra), LraRules::cancel, request);
+        Lra result = terminator.end(LraIds.parse(lra), LraRules::cancel, request);
         return respond(result, result.status().isCancel(), "cancel", request);
-    }
-
-    private Lra end(String id, BiFunction<LraTree, String, LraTree> decision, HttpServletRequest request) {
-        long deadline = System.nanoTime() + settings.awaitLimit().toNanos();
-        LraTree decided = store.update(id, tree -> {
-            if (!tree.root().isActive()) {
-                return tree;
-            }
-            LraAccess.of(request).requireMember(tree, id);
-            return decision.apply(withParticipantData(tree, id, request), id);
-        });
-        return store.awaitCallbacks(decided, deadline).lra(id);
-    }
-
-    /** Stores the data that a participant sends with the request that ends the LRA. */
-    private static LraTree withParticipantData(LraTree tree, String id, HttpServletRequest request) {
-        String data = LraHttp.header(request, LraHeaders.PARTICIPANT_DATA);
-        String links = LraHttp.header(request, LraHeaders.PARTICIPANT_LINK);
-        if (data.isEmpty() || links.isEmpty()) {
-            return tree;
-        }
-        Optional<Participant> sender = tree.findParticipant(id, Links.parse(links));
-        sender.ifPresent(LraAccess.of(request)::requireOwner);
-        return sender.map(participant -> LraRules.update(tree, participant, participant.links(), data))
-                .orElse(tree);
     }
 
     private static ResponseEntity<String> respond(

@@ -28,6 +28,16 @@ final class LraHttp {
         return String.join(",", Collections.list(request.getHeaders(name)));
     }
 
+    /** Returns the participant data. Callbacks would replace control characters, as which many UTF-8 bytes arrive. */
+    static String participantData(HttpServletRequest request) {
+        String data = header(request, LraHeaders.PARTICIPANT_DATA);
+        if (data.chars().anyMatch(character -> character != '\t' && Character.isISOControl(character))) {
+            throw LraException.invalid(
+                    "Participant data must be ISO-8859-1 text: encode other data, for example as Base64.");
+        }
+        return data;
+    }
+
     static String parameter(HttpServletRequest request, String name) {
         return Objects.requireNonNullElse(request.getParameter(name), "");
     }

@@ -6,7 +6,10 @@ import dev.concordat.coordinator.security.Role;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -42,20 +45,24 @@ final class LraParticipantController {
                 id,
                 access.principal(),
                 links,
-                LraHttp.header(request, LraHeaders.PARTICIPANT_DATA),
+                LraHttp.participantData(request),
                 Progress.INITIAL);
         long deadline = LraHttp.deadline(request, clock.millis());
+        AtomicReference<@Nullable String> previousData = new AtomicReference<>();
         LraTree joined = store.update(id, tree -> {
             access.requireMayJoin(tree, id);
-            tree.findParticipant(id, links).ifPresent(access::requireOwner);
+            Optional<Participant> existing = tree.findParticipant(id, links);
+            existing.ifPresent(access::requireOwner);
+            previousData.compareAndSet(null, existing.map(Participant::data).orElse(joining.data()));
             return LraRules.join(tree, joining, deadline);
         });
         Participant participant = joined.findParticipant(id, links).orElseThrow();
         String url = joined.recoveryUrl(participant);
         ResponseEntity.BodyBuilder response =
                 LraHttp.text(200).header(HttpHeaders.LOCATION, url).header(LraHeaders.RECOVERY, url);
-        if (!participant.data().isEmpty()) {
-            response.header(LraHeaders.PARTICIPANT_DATA, participant.data());
+        String data = previousData.get();
+        if (data != null && !data.isEmpty()) {
+            response.header(LraHeaders.PARTICIPANT_DATA, data);
         }
         return response.body(url);
     }

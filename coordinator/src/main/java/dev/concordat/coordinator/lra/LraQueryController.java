@@ -64,14 +64,14 @@ final class LraQueryController {
         String status = LraHttp.parameter(request, "Status");
         return respond(
                 status.isEmpty()
-                        ? views(store.all().filter(tree -> !LraRules.isFinished(tree)), any -> true, request)
+                        ? views(store.unfinished(), any -> true, request)
                         : views(store.all(), LraStatus.parse(status)::equals, request));
     }
 
     @GetMapping("/recovery/failed")
     @AllowedTo({Role.CLIENT, Role.PARTICIPANT, Role.VIEWER})
     ResponseEntity<List<LraView>> failed(HttpServletRequest request) {
-        return respond(views(store.all(), LraStatus::hasFailed, request));
+        return respond(views(store.unfinished(), LraStatus::hasFailed, request));
     }
 
     /** Retries the caller's pending callbacks like Narayana's recovery scan, and lists the LRAs that still have some. */
@@ -80,14 +80,14 @@ final class LraQueryController {
     ResponseEntity<List<LraView>> recover(HttpServletRequest request) {
         LraAccess access = LraAccess.of(request);
         long deadline = System.nanoTime() + settings.awaitLimit().toNanos();
-        List<LraTree> retried = store.all()
+        List<LraTree> retried = store.unfinished()
                 .takeWhile(tree -> System.nanoTime() - deadline < 0)
                 .filter(tree -> access.isMember(tree, tree.root().id())
                         && !CallbackPlan.pending(tree).isEmpty())
                 .map(tree -> store.update(tree.root().id(), CallbackPlan::retryNow))
                 .toList();
         retried.forEach(tree -> store.awaitCallbacks(tree, deadline));
-        return respond(views(store.all(), any -> true, request).filter(LraView::recovering));
+        return respond(views(store.unfinished(), any -> true, request).filter(LraView::recovering));
     }
 
     private static Stream<LraView> views(

@@ -28,6 +28,11 @@ final class LraRules {
     static LraTree join(LraTree tree, Participant joining, long deadline) {
         Lra lra = tree.lra(joining.lra());
         Optional<Participant> existing = tree.findParticipant(lra.id(), joining.links());
+        if (!lra.isActive()
+                && existing.filter(stored -> stored.id().equals(joining.id())).isPresent()) {
+            // An earlier attempt of this request was stored before the decision.
+            return tree;
+        }
         boolean isListener =
                 !joining.links().has(Relation.COMPENSATE) && !joining.links().has(Relation.COMPLETE);
         if (!lra.isActive()
@@ -55,6 +60,11 @@ final class LraRules {
     }
 
     static LraTree leave(LraTree tree, Participant leaving) {
+        boolean hasLeft = !isFinished(tree)
+                && tree.participants().stream().noneMatch(other -> other.id().equals(leaving.id()));
+        if (hasLeft) {
+            return tree;
+        }
         requireActive(tree, leaving.lra(), "leave");
         return tree.withParticipants(
                 tree.participants().stream().filter(other -> !other.id().equals(leaving.id())));

@@ -56,6 +56,7 @@ final class LraScheduler implements AppliedListener, AutoCloseable {
     public void onLeaderReady(CoordinatorState state) {
         documents = state.documents();
         leader = true;
+        wakeUps.release();
     }
 
     @Override
@@ -65,7 +66,10 @@ final class LraScheduler implements AppliedListener, AutoCloseable {
 
     /** Waits for a change or the next tick, and starts the work that is due. */
     void startDueWork() throws InterruptedException {
-        if (wakeUps.tryAcquire(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
+        boolean idle = !leader || documents.byKey().isEmpty();
+        if (idle) {
+            wakeUps.acquire();
+        } else if (wakeUps.tryAcquire(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
             wakeUps.drainPermits();
         }
         if (!leader) {

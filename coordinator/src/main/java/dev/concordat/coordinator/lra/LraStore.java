@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +116,29 @@ final class LraStore {
     }
 
     Stream<LraTree> all() {
-        return log.read().documents().byKey().values().stream().map(document -> decode(document.content()));
+        return trees(log.read(), content -> true);
+    }
+
+    /** Returns the trees that are active, or need a callback or an operator. */
+    Stream<LraTree> unfinished() {
+        return trees(log.read(), LraStore::isUnfinished);
+    }
+
+    /** Like {@link #unfinished}, but needs no leader and may be stale. */
+    Stream<LraTree> unfinishedOnThisNode() {
+        return trees(log.applied(), LraStore::isUnfinished);
+    }
+
+    private static Stream<LraTree> trees(CoordinatorState state, Predicate<String> filter) {
+        return state.documents().byKey().values().stream()
+                .map(Document::content)
+                .filter(filter)
+                .map(content -> LraRules.afterRestore(decode(content), restoreMark(state)));
+    }
+
+    /** Avoids parsing the finished trees, which are the majority. {@link LraRules#settle} has dropped their participants. */
+    private static boolean isUnfinished(String content) {
+        return !content.endsWith("\"participants\":[]}") || content.contains("\"status\":\"ACTIVE\"");
     }
 
     /**

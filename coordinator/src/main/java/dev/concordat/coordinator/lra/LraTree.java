@@ -78,10 +78,7 @@ record LraTree(String baseUrl, long restoreMark, List<Lra> lras, List<Participan
     }
 
     int textLength() {
-        return participants.stream()
-                .mapToInt(participant ->
-                        participant.links().length() + participant.data().length())
-                .sum();
+        return participants.stream().mapToInt(Participant::textLength).sum();
     }
 
     /** Returns the id as clients know it. Narayana's client reads a nested LRA's parent from the query. */

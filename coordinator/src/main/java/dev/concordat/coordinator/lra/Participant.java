@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.lra;
 
+import java.util.Objects;
+
 /**
  * A participant or listener of one LRA.
  *
@@ -15,8 +17,15 @@ record Participant(String id, String lra, String owner, Links links, String data
 
     /** Replaces the given links, and the data unless that is empty. Pending callbacks become due immediately. */
     Participant updated(Links newLinks, String newData) {
-        return new Participant(
-                id, lra, owner, links.overriddenBy(newLinks), newData.isEmpty() ? data : newData, progress.dueNow());
+        Links merged = links.overriddenBy(newLinks);
+        Progress kept = merged.equals(links) ? progress : progress.withLocation(null);
+        return new Participant(id, lra, owner, merged, newData.isEmpty() ? data : newData, kept.dueNow());
+    }
+
+    int textLength() {
+        return links.length()
+                + data.length()
+                + Objects.requireNonNullElse(progress.location(), "").length();
     }
 
     /** Whether it has yet to complete or compensate, given the status of its LRA. */

@@ -64,6 +64,10 @@ class LraFaultsTest {
 
             for (int step = 0; step < 500 && !log.applied().documents().byKey().isEmpty(); step++) {
                 runDueWork(runner);
+                assertThat(store.unfinished().toList())
+                        .isEqualTo(store.all()
+                                .filter(tree -> !LraRules.isFinished(tree))
+                                .toList());
             }
 
             assertThat(compensated).as("seed %d", seed).containsExactly("d", "c", "b", "a");
@@ -90,6 +94,25 @@ class LraFaultsTest {
         beforeAppend.add(() -> store.update(id, tree -> LraRules.cancel(tree, id)));
 
         assertThatThrownBy(() -> join(id, "a")).hasMessageContaining("Cancelled");
+    }
+
+    @Test
+    void aJoinOrLeaveThatWinsTheRaceWithACancelSucceeds() {
+        String joined = start();
+        afterAppend.add(() -> store.update(joined, tree -> LraRules.cancel(tree, joined)));
+        join(joined, "a");
+
+        String left = start();
+        join(left, "a");
+        join(left, "b");
+        Participant leaving = store.read(left).participant(left, "b");
+        afterAppend.add(() -> store.update(left, tree -> LraRules.cancel(tree, left)));
+        store.update(left, tree -> LraRules.leave(tree, leaving));
+
+        assertThat(store.read(joined).participants())
+                .extracting(Participant::id)
+                .containsExactly("a");
+        assertThat(store.read(left).participants()).extracting(Participant::id).containsExactly("a");
     }
 
     @Test

@@ -141,6 +141,9 @@ class LraRulesTest {
         "STATUS, 200, Completed, NOT_RECEIVED",
         "STATUS, 200, '\"Compensated\"', DONE",
         "STATUS, 503, FailedToCompensate, UNFINISHED",
+        "STATUS, 409, FailedToCompensate, FAILED",
+        "STATUS, 202, Completed, NOT_RECEIVED",
+        "COMPENSATE, 202, Completed, UNFINISHED",
         "AFTER, 500, '', UNFINISHED"
     })
     void interpretsResponsesWhileCancelling(Relation relation, int code, String body, CallbackResult.Kind expected) {
@@ -148,6 +151,27 @@ class LraRulesTest {
                 new LraCallback(tree.root().cancelling(), participant("top", "a", "compensate", ""), relation);
 
         assertThat(CallbackResult.interpret(callback, code, body)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "COMPLETE, 202, Completed, DONE",
+        "STATUS, 202, Completed, DONE",
+        "STATUS, 202, Completing, UNFINISHED",
+        "STATUS, 409, FailedToComplete, FAILED"
+    })
+    void interpretsHelidonsResponsesWhileClosing(
+            Relation relation, int code, String body, CallbackResult.Kind expected) {
+        LraCallback callback =
+                new LraCallback(tree.root().closing(false), participant("top", "a", "compensate", ""), relation);
+
+        assertThat(CallbackResult.interpret(callback, code, body)).isEqualTo(expected);
+    }
+
+    @Test
+    void theHostOfALinkIsCaseInsensitive() {
+        assertThat(Links.parse("<http://Hotel-1:80//Undo?A=B>; rel=compensate").identity())
+                .isEqualTo("http://hotel-1:80/Undo?A=B");
     }
 
     @Test
@@ -162,7 +186,19 @@ class LraRulesTest {
                         .toList(),
                 Stream.of(Progress.State.values())
                         .map(state -> new Participant(
-                                "p", "id", "shop", links, "data", new Progress(state, true, false, 4, 5, "error")))
+                                "p",
+                                "id",
+                                "shop",
+                                links,
+                                "data",
+                                new Progress(
+                                        state,
+                                        true,
+                                        false,
+                                        4,
+                                        5,
+                                        "error",
+                                        state == Progress.State.CALLED ? "http://a/job" : null)))
                         .toList());
         String golden = Files.readString(Path.of("src/test/resources/golden/lra-level8.json"));
 

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Response;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +51,11 @@ class LraApiTest {
 
     @BeforeAll
     static void startNode() throws IOException {
+        node = startNodeWith("--concordat.lra.enabled=true");
+        await().atMost(TIMEOUT).until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
+    }
+
+    private static RunningNode startNodeWith(String... arguments) throws IOException {
         Files.writeString(directory.resolve("tokens"), """
                 shop client,participant token-of-principal-shop
                 other client token-of-principal-other
@@ -53,15 +63,15 @@ class LraApiTest {
                 bob viewer token-of-principal-bob
                 alice operator token-of-principal-alice
                 """);
-        node = RunningNode.start(
-                directory.resolve("data"),
-                "--concordat.lra.enabled=true",
+        Stream<String> common = Stream.of(
                 "--concordat.lra.url=" + BASE,
                 "--concordat.await-limit=50s",
                 "--concordat.participants.allowed-urls=http://127.0.0.1/lra",
                 "--concordat.security.participant-token=token-for-participants",
                 "--concordat.security.token-file=" + directory.resolve("tokens"));
-        await().atMost(TIMEOUT).until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
+        return RunningNode.start(
+                directory.resolve("data"),
+                Stream.concat(common, Stream.of(arguments)).toArray(String[]::new));
     }
 
     @AfterAll
@@ -127,6 +137,28 @@ class LraApiTest {
         awaitStatus(lra, "Cancelled");
         assertThat(service.requests()).containsOnlyOnce("PUT b/compensate").endsWith("PUT a/compensate");
         assertThat(get("shop", BASE + "/recovery")).doesNotContain(lra);
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeWithoutTheSettingServesNoApiButFinishesStoredLras() throws IOException {
+        String lra = start("");
+        put(lra, service.links("a", "compensate", "after"));
+        service.respond("a/compensate", 503, "");
+        put(lra + "/cancel", "");
+        stopNode();
+        service.respond("a/compensate", 200, "");
+
+        node = startNodeWith();
+        try {
+            assertThat(List.of(status("shop", "POST", BASE + "/start", ""), status("shop", "GET", lra, "")))
+                    .containsOnly(404);
+            awaitRequests("PUT a/after Cancelled", 1);
+        } finally {
+            stopNode();
+            startNode();
+        }
+        await().atMost(TIMEOUT).until(() -> !get("shop", BASE + "/recovery").contains(lra));
     }
 
     @Test
@@ -248,6 +280,170 @@ class LraApiTest {
         assertInvalid(as("shop", "GET", BASE + "?Status=Open", ""), "Active");
         assertThat(status("shop", "POST", BASE + "/start?ParentLRA=unknown", ""))
                 .isEqualTo(404);
+    }
+
+    @Test
+    void theLocationOfACompletionDoesNotConfirmACompensation() {
+        String parent = start("");
+        String child = start("?ParentLRA=" + encode(parent));
+        put(child, service.links("a", "compensate", "complete"));
+        service.respond("a/complete", 202, "");
+        service.respond("location", 410, "");
+        service.respond("a/compensate", 503, "");
+        put(BASE + "/" + encode(child) + "/close", "");
+        awaitStatus(BASE + "/" + encode(child), "Closed");
+
+        put(parent + "/cancel", "");
+        get("shop", BASE + "/recovery");
+
+        assertThat(get("shop", parent + "/status")).isEqualTo("Cancelling");
+        service.respond("a/compensate", 200, "");
+        awaitStatus(parent, "Cancelled");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/lra/unknown-job", "/not-allowed", "not a URL", "stopped"})
+    void anUnusableLocationIsReplacedByThatOfTheRepeatedCall(String location) throws IOException {
+        String lra = start("");
+        put(lra, service.links("a", "compensate"));
+        service.respond("unknown-job", 404, "");
+        try (LraParticipantServer instance = new LraParticipantServer()) {
+            instance.respond("job", 200, "Compensating");
+            service.respondAccepted("a/compensate", location.replace("stopped", instance.url("job")));
+            assertThat(put(lra + "/cancel", "")).isEqualTo("Cancelling");
+        }
+
+        service.respond("a/jobs/2", 200, "Compensated");
+        service.respondAccepted("a/compensate", "jobs/2");
+
+        awaitStatus(lra, "Cancelled");
+        assertThat(service.requests()).endsWith("GET a/jobs/2").doesNotContain("GET /not-allowed");
+    }
+
+    @Test
+    void aClientMayAppendToANestedIdAsCamelDoes() {
+        String parent = start("");
+        String expiring = start("?ParentLRA=" + encode(parent));
+        String child = start("?ParentLRA=" + encode(parent));
+
+        put(expiring + "?TimeLimit=1", service.links("a", "compensate"));
+        put(child + "/renew?TimeLimit=600000", "");
+        ok(as("hotel", "PUT", child, service.url("b")));
+
+        assertThat(status("hotel", "PUT", child + "/close", "")).isEqualTo(403);
+        assertThat(put(child + "/close", "")).isEqualTo("Closed");
+        awaitStatus(expiring, "Cancelled");
+        assertThat(get("shop", parent + "/status")).isEqualTo("Active");
+    }
+
+    @Test
+    void theNestedRoutesReturnAParticipantStatus() {
+        String child = start("?ParentLRA=" + encode(start("")));
+        String nested = BASE + "/nested/" + encode(encode(child));
+        put(child, service.url("a"));
+
+        assertThat(get("shop", nested + "/status")).isEqualTo("Active");
+        assertThat(status("other", "PUT", nested + "/complete", "")).isEqualTo(403);
+        assertThat(status("shop", "DELETE", nested + "/forget", "")).isEqualTo(412);
+        assertThat(put(nested + "/complete", "")).isEqualTo("Completed");
+        assertThat(put(nested + "/compensate", "")).isEqualTo("Compensated");
+        assertThat(status("shop", "DELETE", nested + "/forget", "")).isEqualTo(200);
+        assertThat(status("shop", "GET", BASE + "/nested/unknown/status", "")).isEqualTo(410);
+        assertThat(service.requests()).containsExactly("PUT a/complete", "PUT a/compensate");
+    }
+
+    @Test
+    void aLinkMayContainAnEncodedPathParameter() {
+        String lra = start("");
+        put(lra, service.links("S%C3%A3o%20Paulo", "compensate"));
+
+        put(lra + "/cancel", "");
+
+        assertThat(service.requests()).containsExactly("PUT S%C3%A3o%20Paulo/compensate");
+    }
+
+    @Test
+    void aRepeatedJoinReturnsThePreviousData() {
+        String lra = start("");
+        ok(as("shop", "PUT", lra, service.url("a"), DATA, "first"));
+
+        Response second = as("shop", "PUT", lra, service.url("a"), DATA, "second");
+
+        assertThat(second.response().headers().firstValue(DATA)).contains("first");
+        put(lra + "/cancel", "");
+        assertThat(service.header("a/compensate", DATA)).isEqualTo("second");
+    }
+
+    @Test
+    void rejectsDataThatACallbackCannotCarry() throws IOException {
+        String lra = start("");
+
+        String response = sendRaw(rawJoin(lra, DATA + ": 5 €"));
+
+        put(lra + "/cancel", "");
+        assertThat(response)
+                .as(() -> "delivered as " + service.header("a/compensate", DATA))
+                .contains(" 400 ", "Base64");
+    }
+
+    @Test
+    void limitsTheHeadersToEightKilobytes() throws IOException {
+        String lra = start("");
+        String padding =
+                "Padding: " + "p".repeat(8_192 - rawJoin(lra, "Padding: ").length());
+
+        assertThat(sendRaw(rawJoin(lra, padding))).startsWith("HTTP/1.1 200");
+        assertThat(as("shop", "PUT", lra, service.url("b"), "Padding", "p".repeat(8_192))
+                        .status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void theGaugesShowABlockedAndThenFailedLra() {
+        String lra = start("");
+        String recovery = put(lra, service.links("a", "compensate"));
+        service.respond("a/compensate", 500, "");
+        put(lra + "/cancel", "");
+        for (int attempt = 0; attempt < 20; attempt++) {
+            get("shop", BASE + "/recovery");
+        }
+        awaitGauges(1, 1, 0);
+
+        assertThat(status("alice", "DELETE", recovery, "")).isEqualTo(204);
+        awaitGauges(0, 0, 1);
+
+        assertThat(status("alice", "DELETE", BASE + "/recovery/" + encode(lra), ""))
+                .isEqualTo(204);
+        awaitGauges(0, 0, 0);
+    }
+
+    private static void awaitGauges(int recovering, int blocked, int failed) {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> assertThat(
+                        get("bob", "/actuator/prometheus")
+                                .lines()
+                                .filter(line -> line.startsWith("concordat_lras_"))
+                                .collect(Collectors.joining(",")))
+                .containsPattern("recovering\\S* " + recovering)
+                .containsPattern("blocked\\S* " + blocked)
+                .containsPattern("failed\\S* " + failed));
+    }
+
+    private String rawJoin(String lra, String header) {
+        return String.join(
+                "\r\n",
+                "PUT " + URI.create(lra).getPath() + " HTTP/1.0",
+                "Authorization: Bearer token-of-principal-shop",
+                "Link: " + service.links("a", "compensate"),
+                header,
+                "\r\n");
+    }
+
+    private static String sendRaw(String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static String start(String query) {

@@ -24,7 +24,7 @@ final class LraParticipantServer implements AutoCloseable {
     private final Map<String, Headers> headers = new ConcurrentHashMap<>();
     private final Map<String, Response> responses = new ConcurrentHashMap<>();
 
-    private record Response(int status, String body) {}
+    private record Response(int status, String body, String location) {}
 
     LraParticipantServer() throws IOException {
         server.createContext("/", this::handle);
@@ -35,10 +35,10 @@ final class LraParticipantServer implements AutoCloseable {
         try (exchange) {
             String path = exchange.getRequestURI().toString().replace("/lra/", "");
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            Response response = responses.getOrDefault(path, new Response(200, ""));
+            Response response = responses.getOrDefault(path, new Response(200, "", ""));
             headers.put(path, exchange.getRequestHeaders());
             requests.add((exchange.getRequestMethod() + " " + path + " " + body).strip());
-            exchange.getResponseHeaders().set("Location", url("location"));
+            exchange.getResponseHeaders().set("Location", response.location());
             exchange.sendResponseHeaders(response.status(), 0);
             exchange.getResponseBody().write(response.body().getBytes(StandardCharsets.UTF_8));
         }
@@ -56,7 +56,11 @@ final class LraParticipantServer implements AutoCloseable {
     }
 
     void respond(String path, int status, String body) {
-        responses.put(path, new Response(status, body));
+        responses.put(path, new Response(status, body, url("location")));
+    }
+
+    void respondAccepted(String path, String location) {
+        responses.put(path, new Response(202, "", location));
     }
 
     List<String> requests() {
