@@ -17,6 +17,11 @@ public interface CallerTransaction {
     /** Makes later calls share one local transaction, so that they see each other's writes. */
     CallerTransaction asConversation();
 
+    /** Makes the transaction a saga, whose steps are cancelled last first. It must precede the first call. */
+    default CallerTransaction asSaga() {
+        throw new UnsupportedOperationException("Use a transaction from ConcordatTester.begin()");
+    }
+
     /** Returns an adapter that performs {@code MockMvc} requests as branches. */
     MockMvcCalls mvc();
 

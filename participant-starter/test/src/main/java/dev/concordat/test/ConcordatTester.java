@@ -1,6 +1,7 @@
 package dev.concordat.test;
 
 import dev.concordat.participant.autoconfigure.ConcordatConnectionDetails;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.util.List;
 
@@ -35,6 +36,16 @@ public interface ConcordatTester {
 
     /** Deletes the application's idempotency keys, as if their retention had passed. Like other rows, they outlive a test. */
     default void forgetIdempotencyKeys() {
+        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
+    }
+
+    /** Aborts an open saga as if its deadline had passed, and waits until its cancels have run or stopped at a hazard. */
+    default void expireSaga(TransactionId saga) {
+        throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
+    }
+
+    /** Continues a saga that a {@code CannotCancelException} has stopped, as an operator's {@code retry} does, and waits likewise. */
+    default void retrySaga(TransactionId saga) {
         throw new UnsupportedOperationException("Use the ConcordatTester bean of a @ConcordatTest");
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.test.internal;
 import dev.concordat.participant.autoconfigure.ConcordatConnectionDetails;
 import dev.concordat.participant.internal.idempotency.KeyDatabase;
 import dev.concordat.participant.tcc.TccCompletedEvent;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTester;
@@ -12,6 +13,8 @@ import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.test.internal.coordinator.Wait;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
@@ -24,6 +27,7 @@ final class DefaultTester implements ConcordatTester {
     private final InMemoryCoordinator coordinator;
     private final ApplicationContext context;
     private final List<TccCompletedEvent> completed = new CopyOnWriteArrayList<>();
+    private final Set<String> abandonedSagas = ConcurrentHashMap.newKeySet();
     private volatile int earlierTransactionCount;
 
     DefaultTester(InMemoryCoordinator coordinator, ApplicationContext context) {
@@ -54,17 +58,42 @@ final class DefaultTester implements ConcordatTester {
     @Override
     public void releasePhaseTwo() {
         coordinator.faults().holdPhaseTwo(false);
-        if (!Wait.until(PHASE_TWO_TIMEOUT, () -> inPhaseTwo().isEmpty())) {
+        awaitPhaseTwo();
+    }
+
+    @Override
+    public void expireSaga(TransactionId saga) {
+        coordinator.transactions().expire(saga);
+        awaitPhaseTwo();
+    }
+
+    @Override
+    public void retrySaga(TransactionId saga) {
+        coordinator.transactions().retry(saga);
+        awaitPhaseTwo();
+    }
+
+    private void awaitPhaseTwo() {
+        if (!coordinator.faults().isHolding()
+                && !Wait.until(PHASE_TWO_TIMEOUT, () -> inPhaseTwo().isEmpty())) {
             throw new AssertionError("Phase two did not complete within " + PHASE_TWO_TIMEOUT + ": " + inPhaseTwo());
         }
     }
 
-    /** Returns this test's transactions whose decision some branch has not acknowledged. */
+    /** Returns this test's transactions whose decision some branch has not acknowledged, except sagas that wait for an operator. */
     List<TransactionView> inPhaseTwo() {
         return transactions().stream()
                 .filter(view ->
                         view.status().equals("committing") || view.status().equals("aborting"))
+                .filter(view -> !hasFailedCancel(view))
                 .toList();
+    }
+
+    private static boolean hasFailedCancel(TransactionView view) {
+        return view.branches().stream()
+                .anyMatch(branch -> branch.kind() != null
+                        && branch.state().equals("hazard")
+                        && (view.reason() != null || branch.vote() == null));
     }
 
     @Override
@@ -94,9 +123,12 @@ final class DefaultTester implements ConcordatTester {
                 .toList();
     }
 
+    /** Ignores a saga that an earlier test left suspended, whose deadline may pass at any time. */
     @EventListener
     void record(TccCompletedEvent event) {
-        completed.add(event);
+        if (!abandonedSagas.contains(event.branch().transaction().value())) {
+            completed.add(event);
+        }
     }
 
     @Override
@@ -132,6 +164,9 @@ final class DefaultTester implements ConcordatTester {
     /** Removes the faults, and forgets the results of the test that has ended. */
     void reset() {
         coordinator.faults().reset();
+        transactions().stream()
+                .filter(view -> Boolean.TRUE.equals(view.saga()) && view.decision() == null)
+                .forEach(view -> abandonedSagas.add(view.transaction()));
         completed.clear();
         context.getBeanProvider(RecordedMessages.class).ifAvailable(RecordedMessages::reset);
         earlierTransactionCount = coordinator.transactions().views().size();

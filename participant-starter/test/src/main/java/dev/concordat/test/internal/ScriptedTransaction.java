@@ -2,6 +2,7 @@ package dev.concordat.test.internal;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.util.Assert;
 
 /** Plays the initiator of the wire contract: numbers the calls, collects their votes and requests the decision. */
 final class ScriptedTransaction implements CallerTransaction {
@@ -38,6 +40,7 @@ final class ScriptedTransaction implements CallerTransaction {
     private PrepareMode prepare = PrepareMode.ON_RETURN;
     private @Nullable AbortHeader rollbackOnly;
     private int calls;
+    private boolean saga;
 
     ScriptedTransaction(Transactions transactions, ApplicationContext context) {
         this.transactions = transactions;
@@ -52,6 +55,14 @@ final class ScriptedTransaction implements CallerTransaction {
     @Override
     public CallerTransaction asConversation() {
         prepare = PrepareMode.ON_REQUEST;
+        return this;
+    }
+
+    @Override
+    public CallerTransaction asSaga() {
+        Assert.state(calls == 0, "Call asSaga() before the transaction's first call");
+        transactions.beginSaga(id, new BeginRequest(null, TIMEOUT));
+        saga = true;
         return this;
     }
 
@@ -78,6 +89,7 @@ final class ScriptedTransaction implements CallerTransaction {
     String nextHeader() {
         return new TransactionHeader(id, TIMEOUT, new BranchId(Integer.toString(++calls)))
                 .withPrepare(prepare)
+                .withSaga(saga)
                 .format();
     }
 

@@ -23,6 +23,7 @@ import dev.concordat.protocol.Vote;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,22 @@ class KitIT extends Shop.OnPostgres {
 
         await().until(() -> concordat.cancelledBranches().size() == 2);
         assertThat(orders.has("1A")).isFalse();
+    }
+
+    @Test
+    void sagaStopsAtEachHazardAndMayBeLeftThere() throws Exception {
+        CallerTransaction saga = concordat.begin().asSaga();
+        List<String> seats = List.of("2A", "2B", "2C");
+        for (String seat : seats) {
+            saga.mvc().perform(post("/seats/" + seat)).andExpect(status().isOk());
+        }
+        Shop.Seats.OCCUPIED.addAll(List.of("2A", "2B"));
+
+        concordat.expireSaga(saga.id());
+        assertThat(seats).filteredOn(orders::has).containsExactly("2A", "2B");
+
+        concordat.retrySaga(saga.id());
+        assertThat(seats).filteredOn(orders::has).containsExactly("2A");
     }
 
     @Test

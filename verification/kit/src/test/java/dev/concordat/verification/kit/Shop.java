@@ -1,10 +1,13 @@
 package dev.concordat.verification.kit;
 
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.tcc.CannotCancelException;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
@@ -72,7 +75,12 @@ class Shop {
         }
     }
 
+    @RestController
     static class Seats {
+
+        /** Seats whose next cancel fails. */
+        static final Set<String> OCCUPIED = ConcurrentHashMap.newKeySet();
+
         private final JdbcClient jdbc;
 
         Seats(JdbcClient jdbc) {
@@ -81,11 +89,15 @@ class Shop {
 
         @TccBranch(name = "reserve-seat", cancel = "release")
         @Transactional
-        public void reserve(String seat) {
+        @PostMapping("/seats/{seat}")
+        public void reserve(@PathVariable String seat) {
             jdbc.sql("insert into orders values (?)").param(seat).update();
         }
 
         public void release(String seat) {
+            if (OCCUPIED.remove(seat)) {
+                throw new CannotCancelException("the seat is occupied");
+            }
             jdbc.sql("delete from orders where item = ?").param(seat).update();
         }
     }

@@ -91,6 +91,10 @@ final class Branch {
         lastError = outcome.equals("done") ? null : detail;
     }
 
+    synchronized void clearResult() {
+        result = null;
+    }
+
     synchronized BranchView view(@Nullable Decision decision, @Nullable String waitsFor) {
         return new BranchView(
                 id(),

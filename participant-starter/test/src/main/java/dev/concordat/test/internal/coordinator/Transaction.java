@@ -122,6 +122,16 @@ final class Transaction {
         return due;
     }
 
+    /** Makes the branches with a hazard due again, and returns whether there are any. */
+    synchronized boolean clearHazards() {
+        List<Branch> hazards = branches().stream()
+                .filter(branch -> branch.isOpen() && !branch.needsOrder())
+                .toList();
+        hazards.forEach(Branch::clearResult);
+        hazards.forEach(dispatched::remove);
+        return !hazards.isEmpty();
+    }
+
     /** Whether a branch whose turn it is has not had an attempt yet. */
     synchronized boolean awaitsFirstAttempt() {
         return branches().stream().anyMatch(branch -> waitsFor(branch) == null && branch.awaitsFirstAttempt());

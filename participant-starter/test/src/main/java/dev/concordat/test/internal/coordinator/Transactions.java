@@ -51,7 +51,7 @@ public final class Transactions {
         return TransactionId.of(System.currentTimeMillis(), random);
     }
 
-    TransactionView beginSaga(TransactionId id, BeginRequest request) {
+    public TransactionView beginSaga(TransactionId id, BeginRequest request) {
         Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
         if (timeout.compareTo(MAX_SAGA_LIFETIME) > 0) {
             throw Problem.invalid("The timeout must be at most max-saga-lifetime, " + MAX_SAGA_LIFETIME + ".");
@@ -115,6 +115,24 @@ public final class Transactions {
         return awaitPhaseTwo(transaction, ABORT_WAIT);
     }
 
+    /** Aborts a transaction as its deadline would. */
+    public void expire(TransactionId id) {
+        Transaction transaction = get(id);
+        decide(transaction, AbortReason.DEADLINE_PASSED);
+        if (transaction.decision() == Decision.COMMIT) {
+            throw new IllegalStateException("Cannot expire " + id + ", because it is committed");
+        }
+    }
+
+    /** Sends the decision again to the branches that have reported a hazard. */
+    public void retry(TransactionId id) {
+        Transaction transaction = get(id);
+        if (!transaction.clearHazards()) {
+            throw new IllegalStateException("Cannot retry " + id + ", because none of its branches is a hazard");
+        }
+        dispatcher.deliver(transaction, Objects.requireNonNull(transaction.decision()));
+    }
+
     /** Returns the outcome of a branch. An expired inquiry aborts an undecided transaction. */
     public Outcome inquire(Inquiry inquiry) {
         TransactionId id = TransactionId.parse(Problem.required(inquiry.transaction(), "transaction"));
@@ -135,7 +153,8 @@ public final class Transactions {
     long openBranches(String participant) {
         return snapshot().stream()
                 .flatMap(transaction -> transaction.branches().stream()
-                        .filter(branch -> !branch.isStep() || transaction.decision() != null))
+                        .filter(branch ->
+                                !branch.isStep() || transaction.outcome(branch.id(), null) != Outcome.PENDING))
                 .filter(branch -> branch.participant().equals(participant) && branch.isOpen())
                 .count();
     }
