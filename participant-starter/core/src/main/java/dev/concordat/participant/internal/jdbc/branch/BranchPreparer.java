@@ -29,6 +29,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
     private final SlotAllocator.Slot slot;
     private final @Nullable BranchKey callerKey;
     private final boolean onReplica;
+    private final Runnable beforePrepare;
     private boolean endedExternally;
     private @Nullable Exception failure;
 
@@ -49,13 +50,15 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
             PreparedBranches branches,
             SlotAllocator.Slot slot,
             @Nullable BranchKey callerKey,
-            boolean onReplica) {
+            boolean onReplica,
+            Runnable beforePrepare) {
         this.start = start;
         this.openBranch = openBranch;
         this.branches = branches;
         this.slot = slot;
         this.callerKey = callerKey;
         this.onReplica = onReplica;
+        this.beforePrepare = beforePrepare;
     }
 
     /**
@@ -125,6 +128,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
         }
         if (step instanceof Step.PrepareTransaction prepareTransaction) {
             refuseLateWork();
+            beforePrepare.run();
             openBranch.prepare(connection, prepareTransaction.gid(), this);
             return plan.onPrepared();
         }

@@ -1,8 +1,10 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -29,6 +31,7 @@ public final class BranchTransaction {
     private final OpenBranch openBranch;
     private final BranchRegistry registry;
     private @Nullable OnePhaseCommitter onePhase;
+    private Runnable beforePrepare = () -> {};
 
     /**
      * The database in which a branch runs.
@@ -89,6 +92,16 @@ public final class BranchTransaction {
         }
     }
 
+    /** Makes {@link #vote} prepare only once the saga's cancels are certain to wait for this branch, even after a crash. */
+    void requireGuard(SagaContext saga) {
+        beforePrepare = () -> {
+            saga.guard(key().branch());
+            registry.globalAbortCause().ifPresent(cause -> {
+                throw new BranchRefusedException(key().transaction(), cause.detail(), null);
+            });
+        };
+    }
+
     /** Lets {@link #vote} commit in one phase if this is the only branch. No work may follow in the global transaction. */
     public void allowOnePhase(OnePhaseCommit state) {
         onePhase = new OnePhaseCommitter(state, registry, key(), openBranch, branches());
@@ -122,7 +135,7 @@ public final class BranchTransaction {
     public BranchPreparer.Result vote(Connection connection, Duration timeLeft) {
         stopMonitoring();
         try {
-            return new BranchPreparer(start, openBranch, branches(), slot, callerKey, location.replica())
+            return new BranchPreparer(start, openBranch, branches(), slot, callerKey, location.replica(), beforePrepare)
                     .vote(connection, timeLeft, onePhase);
         } finally {
             slot.onEnd();

@@ -56,6 +56,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
     public void commit() throws SQLException {
         Optional<OnePhaseCommit> onePhase = scope().onePhase().filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
+        scope().saga().ifPresent(transaction()::requireGuard);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
         if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
             recordVote(result);
@@ -79,7 +80,6 @@ public final class EarlyPrepareBranch extends LocalBranch {
             return;
         }
         callbacks.defer(key());
-        scope().saga().ifPresent(saga -> saga.guard(id()));
         transaction().branches().repeatedCallHint().recordPrepared(key().transaction(), work.definition());
         if (result.failure() == null) {
             LOG.debug("Branch prepared, transaction={}, branch={}", key().transaction(), id());
