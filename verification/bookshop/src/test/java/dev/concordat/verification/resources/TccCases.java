@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -41,6 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -90,6 +92,35 @@ abstract class TccCases {
 
         awaitEffects("confirm 7", "try 7");
         eventually().until(() -> seats.outside().contains(item + " after commit"));
+    }
+
+    @Test
+    void longSagaIsResumedAndCancelledLastFirst() throws InterruptedException {
+        GlobalTransactionOptions options =
+                GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofDays(30));
+        TransactionTemplate readOnly = new TransactionTemplate(service.getBean(PlatformTransactionManager.class));
+        readOnly.setReadOnly(true);
+        TransactionId id = global.execute(options, saga -> {
+            service.getBean(JdbcTemplate.class).queryForList("select 1 from effect");
+            readOnly.executeWithoutResult(status -> seats.count(item));
+            seats.reserveSeat(item, 0);
+            seats.charge(item, Duration.ZERO);
+            return Objects.requireNonNull(saga).suspend();
+        });
+
+        assertThatThrownBy(() -> global.execute(options.withResume(id), saga -> {
+                    seats.charge(item, Duration.ZERO);
+                    seats.write(item);
+                    return true;
+                }))
+                .hasStackTraceContaining("is not a step");
+
+        awaitEffects("cancel 0 R0 1970-01-01T00:00:00Z", "charge", "charge", "try 0", "void receipt", "void receipt");
+        assertThat(seats.outside())
+                .filteredOn(effect -> effect.startsWith(item + " void"))
+                .first()
+                .asString()
+                .contains(":r1.");
     }
 
     @Test

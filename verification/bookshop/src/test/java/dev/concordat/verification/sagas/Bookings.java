@@ -4,6 +4,7 @@ import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -17,9 +18,11 @@ class Bookings {
     static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>();
 
     private final JdbcClient jdbc;
+    private final ObjectProvider<Bookings> self;
 
-    Bookings(JdbcClient jdbc) {
+    Bookings(JdbcClient jdbc, ObjectProvider<Bookings> self) {
         this.jdbc = jdbc;
+        this.self = self;
     }
 
     @TccBranch(name = "book", confirm = "confirm", cancel = "cancel")
@@ -30,6 +33,12 @@ class Bookings {
     @TccBranch(name = "charge", cancel = "cancel", external = true)
     public void chargeAndFail(String trip, String item) {
         throw new IllegalStateException("planned");
+    }
+
+    @TccBranch(name = "bundle", cancel = "cancel")
+    public void bundle(String trip, String item) {
+        log(trip, "try " + item);
+        self.getObject().book(trip, "inner");
     }
 
     void confirm(String trip, String item) {

@@ -12,9 +12,13 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.tcc.TccRuntime;
+import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.participant.tcc.CannotCancelException;
+import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.counter.Release;
 import dev.concordat.verification.probe.TextMethods;
@@ -22,6 +26,7 @@ import dev.concordat.verification.resources.Applications;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.SharedServers;
+import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -47,6 +52,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
@@ -60,11 +66,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.http.MediaType;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import tools.jackson.databind.JsonNode;
 
@@ -272,9 +280,37 @@ class SagaIT {
     }
 
     @Test
+    void writeAfterTheAbortIsNeverPrepared() {
+        assertThatThrownBy(() -> global.execute(SAGA, saga -> {
+                    run("a");
+                    post("abort", Map.of());
+                    return run("write");
+                }))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("could not join the saga");
+
+        assertCancelled("a");
+    }
+
+    @Test
     void longSagaRejectsAPlainWrite() {
         assertThatThrownBy(() -> agency.beginLong(trip, "a " + AWAY + "write, b"))
                 .hasMessageContainingAll("is not a step", "max-lifetime");
+
+        assertCancelled("a");
+    }
+
+    @Test
+    void sagaAbortsAlthoughItsBranchListExceedsTheLimit() {
+        assertThatThrownBy(() -> global.execute(SAGA, saga -> {
+                    IntStream.range(0, 62)
+                            .forEach(i -> post(
+                                    Objects.requireNonNull(saga).id().value(),
+                                    "branches",
+                                    Map.of("branch", "x" + i, "participant", "saga-agency", "vote", "read-only")));
+                    return run("a write");
+                }))
+                .hasMessageContaining("64");
 
         assertCancelled("a");
     }
@@ -299,12 +335,168 @@ class SagaIT {
     }
 
     @Test
-    void idempotencyKeyRunsASagaOnce() {
-        String first = global.execute(SAGA.withIdempotencyKey(trip), saga -> agency.begin(trip, "a"));
-        String second = global.execute(SAGA.withIdempotencyKey(trip), saga -> agency.begin(trip, "a"));
+    void idempotencyKeysRunEachRequestOfALongSagaOnce() {
+        GlobalTransactionOptions begin = SAGA.withTimeout(Duration.ofDays(30)).withIdempotencyKey(trip);
+        for (int i = 0; i < 2; i++) {
+            String id = global.execute(begin, saga -> agency.begin(trip, "a, suspend"));
+            global.execute(resume(id).withIdempotencyKey(id), saga -> run(AWAY + "b"));
+        }
 
-        assertThat(second).isEqualTo(first);
-        assertThat(journalWhen("committed")).containsExactly("try a", "confirm a");
+        assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try a", "try b", "confirm a", "confirm b");
+    }
+
+    @Test
+    void resumingAbortsASagaOnlyIfItsCurrentRequestHasTimedOut() {
+        String id = agency.beginLong(trip, "a, suspend");
+        GlobalTransactionOptions brief = resume(id).withTimeout(Duration.ofMillis(1));
+        global.execute(brief, saga -> agency.begin(trip, "suspend"));
+        global.execute(resume(id), saga -> {
+            GlobalTransactionContext.outside(() -> assertNotResumed(id, State.RUNNING))
+                    .run();
+            return agency.begin(trip, "suspend");
+        });
+        Runnable retry = () -> assertThatThrownBy(() -> otherAgency.resume(trip, id, "c"))
+                .hasMessageContaining("has died or exceeded its timeout");
+
+        assertThatThrownBy(() -> global.execute(brief, saga -> {
+                    run("b");
+                    GlobalTransactionContext.outside(retry).run();
+                    assertCancelled("b", "a");
+                    return true;
+                }))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+    }
+
+    @Test
+    void initiatorWithoutADatabaseSuspendsAndResumes() {
+        Map<String, String> settings = Applications.settings("saga-orchestrator", null);
+        settings.put("concordat.propagation.hosts", "127.0.0.1");
+        try (ConfigurableApplicationContext orchestrator = Applications.start(settings)) {
+            GlobalTransactionTemplate template = orchestrator.getBean(GlobalTransactionTemplate.class);
+            String id = template.execute(SAGA, saga -> agency.begin(trip, AWAY + "a, suspend"));
+            template.execute(resume(id), saga -> run(AWAY + "b"));
+        }
+
+        assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try a", "try b", "confirm a", "confirm b");
+    }
+
+    @Test
+    void busyLockLeavesTheSagaSuspended() {
+        GlobalTransactionOptions locking =
+                resume(agency.beginLong(trip, "a, suspend")).withLocks(trip);
+        String holder = agency.beginLong(trip, "lock, suspend");
+
+        assertThatThrownBy(() -> global.execute(locking.withLockWait(Duration.ZERO), saga -> run("b")))
+                .isInstanceOf(CannotAcquireLockException.class);
+        agency.resume(trip, holder, "read");
+        global.execute(locking, saga -> run("c"));
+
+        assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try a", "try c", "confirm a", "confirm c");
+    }
+
+    @Test
+    void nestedAndParallelStepsAreCancelledOneAtATime() {
+        assertThatThrownBy(() -> global.execute(SAGA, saga -> {
+                    run("bundle");
+                    Stream.of("p", AWAY + "p", "p", AWAY + "p")
+                            .<Runnable>map(script -> () -> run(script))
+                            .map(step -> CompletableFuture.runAsync(GlobalTransactionContext.wrap(step)))
+                            .toList()
+                            .forEach(CompletableFuture::join);
+                    return run("z fail");
+                }))
+                .hasMessageContaining("planned");
+
+        assertCancelled("z", "p", "p", "p", "p", "inner", "outer");
+    }
+
+    @Test
+    void conversationContinuesAfterASuspension() {
+        String script = "a " + AWAY + "write";
+        String id =
+                global.execute(SAGA.withPrepare(Prepare.ON_REQUEST), saga -> agency.begin(trip, script + ", suspend"));
+        global.execute(resume(id).withPrepare(Prepare.ON_REQUEST), saga -> run(script));
+
+        assertThat(journalWhen("committed")).filteredOn("write"::equals).hasSize(2);
+    }
+
+    @Test
+    void soleWriteOfASuspendedSagaDoesNotCommitInOnePhase() {
+        String id = global.execute(SAGA.withPrepare(Prepare.ON_REQUEST), saga -> agency.begin(trip, "write, suspend"));
+
+        assertThatThrownBy(() -> agency.resume(trip, id, "a fail")).hasMessageContaining("planned");
+
+        assertCancelled("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void proxyThatDropsTheHeaderOrItsSagaParametersAbortsTheSaga(boolean wholeHeader) {
+        RestClient proxied = RestClient.builder()
+                .requestFactory(new SimpleClientHttpRequestFactory())
+                .requestInterceptor(AGENCY.getBean(BranchPropagationInterceptor.class))
+                .requestInterceptor((request, body, next) -> {
+                    String header = Objects.requireNonNull(request.getHeaders().remove(TransactionHeader.NAME))
+                            .getFirst();
+                    if (!wholeHeader) {
+                        request.getHeaders()
+                                .set(
+                                        TransactionHeader.NAME,
+                                        TransactionHeader.parse(header)
+                                                .withSaga(false)
+                                                .format());
+                    }
+                    return next.execute(request, body);
+                })
+                .build();
+
+        assertThatThrownBy(() -> global.execute(SAGA.withTimeout(Duration.ofDays(1)), saga -> {
+                    run("a");
+                    return proxied.post()
+                            .uri("http://127.0.0.1:" + AWAY_PORT + "/run/" + trip)
+                            .body(wholeHeader ? "read" : "b")
+                            .retrieve()
+                            .toBodilessEntity();
+                }))
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
+                        .isEqualTo(wholeHeader ? "no-participant" : "saga-unsupported"));
+
+        await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(journal())
+                .filteredOn(entry -> entry.startsWith("cancel"))
+                .hasSize(wholeHeader ? 1 : 2));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void sagaOfAFurtherClusterOutlivesAPurgeARestartAndDraining(@TempDir Path data) throws IOException {
+        try (ProcessReaper reaper = ProcessReaper.start(data)) {
+            JavaProcess other = SingleNodeCluster.start("b", data, reaper);
+            other.awaitReady();
+            Map<String, String> settings = TripService.settings("saga-sharded", DATABASE, Ports.free());
+            settings.put("concordat.coordinator.clusters.b.urls", other.url().toString());
+            settings.put("concordat.coordinator.draining", "true");
+            TransactionId anyId = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
+            String id;
+            try (ConfigurableApplicationContext first = Applications.start(settings, TripService.class, Agency.class)) {
+                await().atMost(ServiceProcess.LIMIT)
+                        .until(() ->
+                                first.getBean(Clusters.class).choose(anyId).id().equals("b"));
+                id = first.getBean(GlobalTransactionTemplate.class)
+                        .execute(SAGA.withIdempotencyKey(trip), saga -> first.getBean(Agency.class)
+                                .begin(trip, "a b, suspend"));
+                first.getBean(TccRuntime.class).purge(Duration.ZERO);
+            }
+            assertNotResumed(id, State.NOT_FOUND);
+            settings.remove("concordat.coordinator.draining");
+            settings.put("concordat.coordinator.clusters.b.draining", "true");
+            try (ConfigurableApplicationContext second =
+                    Applications.start(settings, TripService.class, Agency.class)) {
+                assertThatThrownBy(() -> second.getBean(Agency.class).resume(trip, id, "c write fail"))
+                        .hasMessageContaining("planned");
+                await().atMost(ServiceProcess.LIMIT).untilAsserted(() -> assertThat(journal())
+                        .endsWith("cancel c after 0", "cancel b after 1", "cancel a after 2"));
+            }
+        }
     }
 
     @Test
@@ -314,9 +506,6 @@ class SagaIT {
         assertThatThrownBy(() ->
                         global.execute(plain -> Objects.requireNonNull(plain).suspend()))
                 .hasMessageContaining("Only a saga");
-        assertThatThrownBy(
-                        () -> global.execute(SAGA.withIdempotencyKey(trip), saga -> agency.begin(trip, "suspend, a")))
-                .hasMessageContaining("Remove the key");
         assertThatThrownBy(() -> global.execute(SAGA.withSnapshot("saga-hotels"), saga -> run("a")))
                 .hasMessageContaining("cannot be a saga");
         assertThatThrownBy(() -> global.execute(SAGA.withTimeout(Duration.ofDays(31)), saga -> run("a")))
@@ -411,6 +600,10 @@ class SagaIT {
         assertThat(journal()).doesNotContain("try c");
     }
 
+    private static GlobalTransactionOptions resume(String id) {
+        return GlobalTransactionOptions.DEFAULTS.withResume(TransactionId.parse(id));
+    }
+
     private String run(String script) {
         return AGENCY.getBean(TripService.class).run(trip, script);
     }
@@ -461,9 +654,13 @@ class SagaIT {
     }
 
     private void post(String action, Map<String, String> body) {
+        post(id(), action, body);
+    }
+
+    private void post(String saga, String action, Map<String, String> body) {
         coordinator
                 .post()
-                .uri("/v1/transactions/" + id() + "/" + action)
+                .uri("/v1/transactions/" + saga + "/" + action)
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(body)
                 .retrieve()

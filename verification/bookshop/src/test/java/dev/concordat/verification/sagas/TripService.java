@@ -68,6 +68,7 @@ class TripService {
             case "write" -> bookings.write(trip);
             case "read" -> bookings.read(trip);
             case "charge" -> bookings.chargeAndFail(trip, "charge");
+            case "bundle" -> bookings.bundle(trip, "outer");
             case "lock" -> GlobalTransactionContext.lock(trip);
             default -> bookings.book(trip, parts[0]);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
@@ -19,6 +20,7 @@ import dev.concordat.participant.UnstorableResultException;
 import dev.concordat.participant.internal.idempotency.KeyDatabase;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import jakarta.persistence.EntityManager;
@@ -32,6 +34,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -84,6 +87,7 @@ abstract class IdempotencyCases {
     private final String key = UUID.randomUUID().toString();
     private final Request request = new Request(key, 10);
     private final GlobalTransactionOptions once = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey(key);
+    private final GlobalTransactionOptions longSaga = once.withSaga().withTimeout(Duration.ofDays(30));
     private final AtomicInteger runs = new AtomicInteger();
 
     @AutoClose
@@ -195,6 +199,67 @@ abstract class IdempotencyCases {
                         .inheritInheritableThreadLocals(false)
                         .start(task))
                 .join();
+    }
+
+    private String countAndSuspend(@Nullable GlobalTransaction saga) {
+        runs.incrementAndGet();
+        return Objects.requireNonNull(saga).suspend().value();
+    }
+
+    @Test
+    void eachRequestOfALongSagaRunsOnce() {
+        String id = template.execute(longSaga, this::countAndSuspend);
+        GlobalTransactionOptions approve = once.withName("approve").withResume(TransactionId.parse(id));
+        GlobalTransactionOptions pay = approve.withName("pay");
+
+        List<GlobalTransactionOptions> duplicates = List.of(longSaga, approve, approve, approve);
+        assertThat(duplicates.stream()
+                        .map(options -> CompletableFuture.supplyAsync(
+                                () -> template.execute(options, this::countAndSuspend), threads))
+                        .toList())
+                .map(CompletableFuture::join)
+                .containsOnly(id);
+        concordat.loseNextCommitResponse();
+        assertThatThrownBy(() -> template.execute(pay, saga -> runs.incrementAndGet()))
+                .isInstanceOf(UnknownOutcomeException.class);
+        int repeated = template.execute(pay, saga -> runs.incrementAndGet());
+
+        assertThat(repeated).isEqualTo(3);
+        assertThat(duplicates)
+                .map(options -> template.execute(options, this::countAndSuspend))
+                .containsOnly(id);
+        assertThat(runs).hasValue(3);
+    }
+
+    @Test
+    void abortOfASagaFreesItsKey() {
+        concordat.expireSaga(TransactionId.parse(template.execute(longSaga, this::countAndSuspend)));
+        concordat.loseNextCommitRequest();
+        assertThatThrownBy(() -> template.execute(longSaga, saga -> runs.incrementAndGet()))
+                .isInstanceOf(UnknownOutcomeException.class);
+
+        int run = template.execute(longSaga, saga -> runs.incrementAndGet());
+
+        assertThat(run).isEqualTo(3);
+    }
+
+    @Test
+    void resultOfASagaIsNeitherReturnedNorPurgedBeforeItsOutcomeArrives() {
+        concordat.holdPhaseTwo();
+        concordat.duplicatePhaseTwo();
+        concordat.loseNextCommitResponse();
+        assertThatThrownBy(() -> template.execute(longSaga, saga -> runs.incrementAndGet()))
+                .isInstanceOf(UnknownOutcomeException.class);
+        jdbc.update("update concordat_idempotency set timeout_ms = 0 where result like 'pending:%'");
+        concordat.forgetIdempotencyKeys();
+
+        assertThatThrownBy(() ->
+                        template.execute(longSaga.withTimeout(Duration.ofMillis(100)), saga -> runs.incrementAndGet()))
+                .isInstanceOf(IdempotencyKeyInUseException.class);
+        concordat.releasePhaseTwo();
+        int repeated = template.execute(longSaga, saga -> runs.incrementAndGet());
+
+        assertThat(repeated).isOne();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.context;
 
 import dev.concordat.protocol.BranchId;
 import java.util.List;
+import java.util.Optional;
 
 /** The saga that a scope belongs to. */
 public interface SagaContext {
@@ -16,6 +17,9 @@ public interface SagaContext {
     void requestSuspension();
 
     boolean isSuspensionRequested();
+
+    /** Returns the prefix that keeps this request's ids apart from those of earlier ones; empty unless it has resumed the saga. */
+    Optional<BranchId> resumptionPrefix();
 
     /** Returns what the requests before a resumption have enlisted. */
     EarlierBranches earlierBranches();

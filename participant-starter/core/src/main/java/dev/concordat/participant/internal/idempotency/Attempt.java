@@ -8,27 +8,35 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.initiator.KeyedTransactions;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.TransactionId;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One transaction of a call with an idempotency key. It commits only together with its result. */
 final class Attempt<T extends @Nullable Object, E extends Throwable> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
     private static final String CLAIM_LOST = "its claim of the idempotency key has expired";
 
     private final KeyTable table;
     private final KeyedCall call;
-    private final BranchScope scope;
+    private final TransactionId claimant;
     private final StoredResults results;
     private final boolean onePhase;
     private @Nullable String onePhaseResult;
+
+    /** Replaced by the scope of the saga if the call resumes one. */
+    private BranchScope scope;
 
     Attempt(KeyTable table, KeyedCall call, BranchScope scope, StoredResults results, boolean onePhase) {
         this.table = table;
         this.call = call;
         this.scope = scope;
+        this.claimant = scope.transaction();
         this.results = results;
         this.onePhase = onePhase;
     }
@@ -43,6 +51,8 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             T result = steps.run(scope, transaction -> executeAndStore(options, callback, transaction));
             if (onePhaseResult != null) {
                 commitInOnePhase(onePhaseResult);
+            } else if (scope.saga().isPresent()) {
+                publish();
             }
             return result;
         } catch (Throwable failure) {
@@ -66,6 +76,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             GlobalTransactionCallback<T, E> callback,
             @Nullable GlobalTransaction transaction)
             throws E {
+        scope = BranchScope.current().orElseThrow();
         T result;
         try {
             result = callback.execute(transaction);
@@ -90,9 +101,9 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         }
         try {
             String text = result.get();
-            if (allowOnePhase && !scope.wasUsed() && !scope.wasPropagated()) {
+            if (allowOnePhase && scope.saga().isEmpty() && !scope.wasUsed() && !scope.wasPropagated()) {
                 onePhaseResult = text;
-            } else if (!table.storeInBranch(call, scope.transaction(), text)) {
+            } else if (!storeInBranchOrStep(text)) {
                 scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), CLAIM_LOST);
             }
         } catch (RuntimeException | Error e) {
@@ -104,10 +115,28 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         }
     }
 
+    private boolean storeInBranchOrStep(String result) {
+        return scope.saga().isEmpty()
+                ? table.storeInBranch(call, claimant, result)
+                : KeySteps.run(scope, step -> table.storeInStep(call, claimant, step, result));
+    }
+
+    /** The call has succeeded, so its caller must not see a failure. */
+    private void publish() {
+        try {
+            table.publish(call, claimant);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "Could not publish the result of an idempotency key. The key stays in use until its saga ends, transaction={}",
+                    scope.transaction(),
+                    e);
+        }
+    }
+
     private void commitInOnePhase(String result) {
         boolean stored;
         try {
-            stored = table.storeNow(call, scope.transaction(), result);
+            stored = table.storeNow(call, claimant, result);
         } catch (RuntimeException e) {
             throw new UnknownOutcomeException(scope.transaction(), "the local commit of its idempotency key failed", e);
         }
@@ -121,7 +150,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     private Optional<KeyTable.Row> release(Throwable failure) {
         boolean interrupted = Thread.interrupted();
         try {
-            return table.release(call, scope.transaction());
+            return table.release(call, claimant);
         } catch (RuntimeException e) {
             failure.addSuppressed(e);
             return Optional.empty();

@@ -19,6 +19,10 @@ public final class IdempotentTransactions implements KeyedTransactions {
     private static final long MAX_PAUSE_MILLIS = 200;
     private static final Duration COMMIT_WAIT = Duration.ofSeconds(1);
 
+    // A saga's timeout may be weeks, which is too long to block a key after a crash, or a thread.
+    private static final Duration MAX_SAGA_CLAIM = Duration.ofHours(1);
+    private static final Duration DEFAULT_SAGA_WAIT = Duration.ofSeconds(30);
+
     private final KeyDatabase database;
     private final ExactJson json;
     private final @Nullable Duration maxWait;
@@ -46,14 +50,16 @@ public final class IdempotentTransactions implements KeyedTransactions {
                 json,
                 callback instanceof TypedCallback<T, E> typed ? typed.resultType() : null,
                 database.classLoader());
+        boolean saga = options.saga() || options.resume() != null;
+        Duration waitLimit = saga && maxWait == null ? DEFAULT_SAGA_WAIT : maxWait;
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
             // Each poll begins a new transaction, so that waiting does not shorten the work's timeout.
             BranchScope scope = steps.begin();
-            Duration timeout = scope.timeLeft();
+            Duration timeout = claimTimeout(scope, saga);
             Attempt<T, E> attempt = new Attempt<>(table, call, scope, results, onePhase);
             KeyTable.Row row = table.claim(call, scope.transaction(), timeout)
-                    .or(() -> table.claim(call, scope.transaction(), scope.timeLeft()))
+                    .or(() -> table.claim(call, scope.transaction(), claimTimeout(scope, saga)))
                     .orElse(null);
             if (row != null && row.transaction().equals(scope.transaction())) {
                 return attempt.run(options, callback, steps);
@@ -62,7 +68,7 @@ public final class IdempotentTransactions implements KeyedTransactions {
                 return attempt.replay(row);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(timeout) >= 0 || exceedsMaxWait(waited, call, row) || !pause(pause)) {
+            if (waited.compareTo(timeout) >= 0 || exceedsMaxWait(waited, waitLimit, call, row) || !pause(pause)) {
                 if (row == null) {
                     throw new CannotAcquireLockException(
                             "Could not claim the idempotency key, because its row is locked. Retry with the same key");
@@ -73,10 +79,16 @@ public final class IdempotentTransactions implements KeyedTransactions {
         }
     }
 
+    private static Duration claimTimeout(BranchScope scope, boolean saga) {
+        Duration timeLeft = scope.timeLeft();
+        return saga && timeLeft.compareTo(MAX_SAGA_CLAIM) > 0 ? MAX_SAGA_CLAIM : timeLeft;
+    }
+
     /** A call that is committing is awaited briefly in any case, because its client may already have the response. */
-    private boolean exceedsMaxWait(Duration waited, KeyedCall call, KeyTable.@Nullable Row row) {
-        return maxWait != null
-                && waited.compareTo(maxWait) >= 0
+    private boolean exceedsMaxWait(
+            Duration waited, @Nullable Duration limit, KeyedCall call, KeyTable.@Nullable Row row) {
+        return limit != null
+                && waited.compareTo(limit) >= 0
                 && (waited.compareTo(COMMIT_WAIT) >= 0
                         || (row != null && database.store().isRunning(call, row.transaction())));
     }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.ParticipantName;
 import java.sql.Connection;
@@ -60,6 +61,8 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
 
     @Override
     public void afterSingletonsInstantiated() {
+        beans.getBeanProvider(ResourceRegistry.class)
+                .ifAvailable(resources -> resources.addStateless(new KeySteps(this)));
         if (beans.getBean(GlobalTransactionalAdvisor.class).hasIdempotencyKeys()) {
             try {
                 var unused = store.obtain();

@@ -9,20 +9,36 @@ enum KeyDialect {
     POSTGRESQL(
             FeatureTables.POSTGRESQL,
             "now() - %s * interval '1 millisecond'",
-            " where pg_catalog.set_config('synchronous_commit', 'off', true) is not null on conflict do nothing"),
-    MYSQL(FeatureTables.MYSQL, "utc_timestamp(6) - interval (%s * 1000) microsecond", "");
+            " where pg_catalog.set_config('synchronous_commit', 'off', true) is not null on conflict do nothing",
+            " on conflict do nothing",
+            " and (current_setting('synchronous_commit') <> 'off' or pg_catalog.set_config('synchronous_commit', 'on', true) is not null)"),
+    MYSQL(
+            FeatureTables.MYSQL,
+            "utc_timestamp(6) - interval (%s * 1000) microsecond",
+            "",
+            " on duplicate key update id = id",
+            "");
 
     final FeatureTables tables;
 
     /** The end of the statement that inserts a claim. */
     final String claimClause;
 
+    /** The end of an insert that does nothing if the row exists. */
+    final String ifAbsentClause;
+
+    /** The end of a where clause that makes the commit durable, whatever the session's settings. */
+    final String durableClause;
+
     private final String millisAgo;
 
-    KeyDialect(FeatureTables tables, String millisAgo, String claimClause) {
+    KeyDialect(
+            FeatureTables tables, String millisAgo, String claimClause, String ifAbsentClause, String durableClause) {
         this.tables = tables;
         this.millisAgo = millisAgo;
         this.claimClause = claimClause;
+        this.ifAbsentClause = ifAbsentClause;
+        this.durableClause = durableClause;
     }
 
     static @Nullable KeyDialect of(String product) {

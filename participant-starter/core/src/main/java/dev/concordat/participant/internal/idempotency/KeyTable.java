@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -98,6 +99,25 @@ final class KeyTable {
         return transactions.independently(jdbc -> store(jdbc, call, transaction, result));
     }
 
+    /** Stores the result as a step of a saga. Returns false if the call has lost its claim, or the step is already cancelled. */
+    boolean storeInStep(KeyedCall call, TransactionId transaction, BranchKey step, String result) {
+        return transactions.independently(jdbc -> pending().addStep(jdbc, step, id(call), transaction)
+                && store(jdbc, call, transaction, PendingResults.PREFIX + result));
+    }
+
+    /** Lets repeated calls return the result of a call that has suspended or committed its saga. */
+    void publish(KeyedCall call, TransactionId transaction) {
+        transactions.independently(jdbc -> pending().publish(jdbc, id(call), transaction.value()));
+    }
+
+    void finishStep(BranchKey step, boolean committed) {
+        transactions.independently(jdbc -> pending().finishStep(jdbc, step, committed));
+    }
+
+    private PendingResults pending() {
+        return new PendingResults(dialect, table, participant);
+    }
+
     private boolean store(JdbcTemplate jdbc, KeyedCall call, TransactionId transaction, String result) {
         return jdbc.update("update " + table + " set result = ?" + OWN_CLAIM, result, id(call), transaction.value())
                 == 1;
@@ -149,7 +169,7 @@ final class KeyTable {
                         (row, number) -> new Row(
                                 new TransactionId(row.getString(1)),
                                 row.getString(2),
-                                row.getString(3),
+                                PendingResults.hideIfPending(row.getString(3)),
                                 row.getBoolean(4)),
                         id)
                 .stream()
@@ -187,8 +207,8 @@ final class KeyTable {
 
     /** Locks by primary key only, as calls do, so that it cannot deadlock with them on the index. */
     private int purgeBatch(JdbcTemplate jdbc, Duration retention) {
-        String expired = dialect.olderThan(Long.toString(retention.toMillis())) + " and (result is not null or "
-                + dialect.olderThan("timeout_ms") + ")";
+        String expired = dialect.olderThan(Long.toString(retention.toMillis())) + " and (not ("
+                + PendingResults.IS_PENDING + ") or result is null and " + dialect.olderThan("timeout_ms") + ")";
         Object[] ids = jdbc.queryForList(
                         "select id from " + table + " where participant = ? and " + expired
                                 + " order by created_at limit " + PURGE_BATCH,

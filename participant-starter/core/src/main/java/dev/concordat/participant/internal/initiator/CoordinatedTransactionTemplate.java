@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.saga.Sagas;
@@ -179,8 +180,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     }
 
     private <T extends @Nullable Object, E extends Throwable> T runNew(
-            BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        initiator.beforeWork(scope, options);
+            BranchScope begun, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        BranchScope scope = initiator.beforeWork(begun, options);
         scope.useLocks(locks);
         onePhase.onBegin(scope, options);
         try {
@@ -196,9 +197,11 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private <T extends @Nullable Object, E extends Throwable> T run(
             BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         T result;
+        boolean started = false;
         BranchScope.Binding binding = scope.bind();
         try {
             Guards.WRITES.lock(scope, options.locks(), options.lockWait());
+            started = true;
             result = callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
@@ -207,6 +210,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             if (onePhaseResult.isPresent()) {
                 PersistenceContextCleaner.clear();
                 OnePhaseCommits.replaceFailure(onePhaseResult.get(), thrown);
+            } else if (!started && options.resume() != null) {
+                // A busy lock must not undo the earlier requests, because this one can be retried.
+                scope.saga().ifPresent(SagaContext::requestSuspension);
+                completeAfterException(thrown, scope, options);
             } else if (options.abortsOn(thrown)) {
                 PersistenceContextCleaner.clear();
                 initiator.abortAfterFailure(scope, thrown);

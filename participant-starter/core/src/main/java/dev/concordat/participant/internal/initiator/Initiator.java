@@ -73,7 +73,7 @@ final class Initiator {
         this.sagas = new Sagas(clusters, settings.participant());
     }
 
-    /** Begins a transaction without contacting the coordinators, or resumes a saga. */
+    /** Begins a transaction without contacting the coordinators. For a resumption, the scope only identifies the request. */
     BranchScope begin(GlobalTransactionOptions options) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
@@ -82,19 +82,20 @@ final class Initiator {
                             + " method, end the local transaction first, or use propagation = REQUIRES_NEW, which"
                             + " suspends the local transaction and commits independently of it");
         }
-        Duration timeout = options.timeout() == null ? settings.timeout() : options.timeout();
+        Duration defaultTimeout = options.resume() == null ? settings.timeout() : Sagas.RESUME_TIMEOUT;
+        Duration timeout = options.timeout() == null ? defaultTimeout : options.timeout();
         BranchRegistry registry = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
-        TransactionId id = options.resume() == null ? ids.next() : options.resume();
-        LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
+        TransactionId id = ids.next();
+        LOG.debug(
+                "Global transaction begun, transaction={}, name={}",
+                options.resume() == null ? id : options.resume(),
+                options.name());
         PrepareMode prepare =
                 switch (options.prepare()) {
                     case DEFAULT -> settings.prepare();
                     case ON_RETURN -> PrepareMode.ON_RETURN;
                     case ON_REQUEST -> PrepareMode.ON_REQUEST;
                 };
-        if (options.resume() != null) {
-            return sagas.resume(options.resume(), options.tolerateLostCalls(), prepare);
-        }
         boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
         return new BranchScope(
                 id,
@@ -105,11 +106,15 @@ final class Initiator {
                 locking ? clusters.defaultOwner() : clusters.choose(id));
     }
 
-    /** Begins a new saga at the coordinators, now that its work is certain to run. */
-    void beforeWork(BranchScope scope, GlobalTransactionOptions options) {
-        if (options.saga() && options.resume() == null) {
+    /** Begins or resumes a saga at the coordinators, now that the work is certain to run. Returns the scope of the work. */
+    BranchScope beforeWork(BranchScope scope, GlobalTransactionOptions options) {
+        if (options.resume() != null) {
+            return sagas.resume(options.resume(), scope.timeLeft(), options.tolerateLostCalls(), scope.prepareMode());
+        }
+        if (options.saga()) {
             sagas.begin(scope, options);
         }
+        return scope;
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */

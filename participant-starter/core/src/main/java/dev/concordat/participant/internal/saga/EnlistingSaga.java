@@ -11,6 +11,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -22,23 +23,20 @@ final class EnlistingSaga implements SagaContext {
     private final BranchScope scope;
     private final SagaClient coordinators;
     private final ParticipantName participant;
-    private final @Nullable String suspensionRefusal;
-    private final EarlierBranches earlierBranches;
+    private final Suspensions.@Nullable Claim claim;
     private final Set<BranchId> guarded = ConcurrentHashMap.newKeySet();
     private volatile boolean suspensionRequested;
 
-    /** {@code suspensionRefusal} explains why this scope cannot suspend the saga; null if it can. */
+    /** {@code claim} is null unless the scope has resumed the saga. */
     EnlistingSaga(
             BranchScope scope,
             SagaClient coordinators,
             ParticipantName participant,
-            @Nullable String suspensionRefusal,
-            EarlierBranches earlierBranches) {
-        this.earlierBranches = earlierBranches;
+            Suspensions.@Nullable Claim claim) {
         this.scope = scope;
         this.coordinators = coordinators;
         this.participant = participant;
-        this.suspensionRefusal = suspensionRefusal;
+        this.claim = claim;
     }
 
     @Override
@@ -84,8 +82,9 @@ final class EnlistingSaga implements SagaContext {
 
     @Override
     public void requestSuspension() {
-        if (suspensionRefusal != null) {
-            throw new IllegalTransactionStateException(suspensionRefusal);
+        if (scope.branches().ownBranch().isPresent()) {
+            throw new IllegalTransactionStateException(
+                    "A called service cannot suspend the saga. Call suspend() in the service that began or resumed it");
         }
         if (scope.branches().isSealed()) {
             throw new IllegalTransactionStateException(
@@ -101,6 +100,11 @@ final class EnlistingSaga implements SagaContext {
 
     @Override
     public EarlierBranches earlierBranches() {
-        return earlierBranches;
+        return claim == null ? EarlierBranches.NONE : claim.earlier();
+    }
+
+    @Override
+    public Optional<BranchId> resumptionPrefix() {
+        return Optional.ofNullable(claim).map(Suspensions.Claim::prefix);
     }
 }

@@ -7,7 +7,6 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.SagaContext.EarlierBranches;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
@@ -22,6 +21,9 @@ import org.springframework.transaction.IllegalTransactionStateException;
 
 /** Begins, joins, suspends and resumes sagas. Thread-safe. */
 public record Sagas(Clusters clusters, ParticipantName participant) {
+
+    /** The default time after which a request that has resumed a saga is presumed dead. */
+    public static final Duration RESUME_TIMEOUT = Duration.ofMinutes(5);
 
     private static final int MAX_NAME = 200;
 
@@ -42,9 +44,6 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
             require(
                     begins,
                     "A call that resumes a saga cannot join another transaction. Use REQUIRED outside of transactions, or REQUIRES_NEW");
-            require(
-                    options.idempotencyKey() == null,
-                    "A call that resumes a saga cannot have an idempotency key. Remove the key");
         }
         require(
                 begins || current == null || current.saga().isPresent(),
@@ -72,12 +71,7 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                             + " (sagas need upgraded coordinators, and a timeout within their concordat.max-saga-lifetime)",
                     null);
         }
-        initiate(
-                scope,
-                options.idempotencyKey() == null
-                        ? null
-                        : "A saga with an idempotency key cannot be suspended, because the key would stay locked. Remove the key",
-                EarlierBranches.NONE);
+        initiate(scope, null);
     }
 
     private static @Nullable String wireName(@Nullable String name) {
@@ -88,17 +82,12 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
 
     /** Makes the scope of an incoming call part of its caller's saga. */
     public void join(BranchScope scope) {
-        scope.setSaga(new EnlistingSaga(
-                scope,
-                coordinators(scope),
-                participant,
-                "A called service cannot suspend the saga. Call suspend() in the service that began or resumed it",
-                EarlierBranches.NONE));
+        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, null));
     }
 
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
-    public BranchScope resume(TransactionId id, boolean tolerateLostCalls, PrepareMode prepare) {
-        Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id);
+    public BranchScope resume(TransactionId id, Duration timeout, boolean tolerateLostCalls, PrepareMode prepare) {
+        Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id, timeout);
         BranchScope scope = new BranchScope(
                 id,
                 BranchRegistry.ofResumedSaga(claim.prefix(), participant, tolerateLostCalls),
@@ -106,7 +95,7 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                 System::nanoTime,
                 prepare,
                 claim.cluster());
-        initiate(scope, null, claim.earlier());
+        initiate(scope, claim);
         return scope;
     }
 
@@ -115,9 +104,9 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
         return new Suspensions(clusters, participant).suspend(scope, branches);
     }
 
-    private void initiate(BranchScope scope, @Nullable String suspensionRefusal, EarlierBranches earlier) {
+    private void initiate(BranchScope scope, Suspensions.@Nullable Claim claim) {
         scope.branches().requireDecision();
-        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, suspensionRefusal, earlier));
+        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, claim));
     }
 
     private SagaClient coordinators(BranchScope scope) {

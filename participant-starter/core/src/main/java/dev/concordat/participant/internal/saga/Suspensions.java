@@ -22,11 +22,14 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,10 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     private static final long PAUSE_MILLIS = 50;
+    private static final Duration ABORT_BUDGET = Duration.ofSeconds(10);
+
+    /** The instance name of a claim: its expiry in epoch milliseconds, and a random part. */
+    private static final Pattern CLAIM_NAME = Pattern.compile("(\\d{1,18}):.+");
 
     /** The right to continue a saga, with branch ids below {@code prefix}. */
     record Claim(OwningCluster cluster, Instant deadline, BranchId prefix, EarlierBranches earlier) {}
@@ -82,12 +89,13 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         return Optional.of(new CommitReply.NothingDecided(reason, "the saga could not be suspended: " + cause));
     }
 
-    Claim claim(TransactionId id) {
+    Claim claim(TransactionId id, Duration timeout) {
         long start = System.nanoTime();
+        Found found;
         do {
-            Found found = findActive(id);
+            found = findActive(id);
             long number = count(found.view(), SUSPENDED);
-            if (number > count(found.view(), RESUMED) && tryClaim(id, found.cluster(), number)) {
+            if (number > count(found.view(), RESUMED) && tryClaim(id, found.cluster(), number, timeout)) {
                 return new Claim(
                         clusters.hasMultiple() ? found.cluster().asOwner(true) : clusters.defaultOwner(),
                         Instant.parse(found.view().path("deadline").asString("")),
@@ -95,10 +103,29 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
                         earlierBranches(found.view()));
             }
         } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
-        throw notResumed(
-                id,
-                State.RUNNING,
-                "another request is running in it. Retry later. If that request has died, the saga aborts at its deadline");
+        abortIfTimedOut(id, found);
+        throw notResumed(id, State.RUNNING, "another request is running in it. Retry later");
+    }
+
+    /**
+     * Treats a request that has exceeded its timeout as failed. Another must not replace it: that one would see its steps, which a
+     * commit then cancels.
+     */
+    private static void abortIfTimedOut(TransactionId id, Found found) {
+        String current = RESUMED + count(found.view(), SUSPENDED);
+        boolean timedOut = found.view()
+                .path("branches")
+                .valueStream()
+                .filter(branch -> branch.path("branch").asString("").equals(current))
+                .map(branch -> CLAIM_NAME.matcher(branch.path("instance").asString("")))
+                .filter(Matcher::matches)
+                .anyMatch(name -> Long.parseLong(name.group(1)) < System.currentTimeMillis());
+        String cause = "the request that resumed the saga has died or exceeded its timeout";
+        if (timedOut
+                && found.cluster().client().abort(id, cause, List.of(), ABORT_BUDGET)
+                        instanceof CommitReply.Aborted aborted) {
+            throw new GlobalTransactionAbortedException(id, aborted.reason(), cause, null);
+        }
     }
 
     /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */
@@ -118,10 +145,9 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     }
 
     /** The random instance name distinguishes a repetition of this request from another request's claim. */
-    private boolean tryClaim(TransactionId id, Cluster cluster, long number) {
-        SagaClient.Reply reply = cluster.client()
-                .sagas()
-                .enlist(id, marker(RESUMED + number, UUID.randomUUID().toString()));
+    private boolean tryClaim(TransactionId id, Cluster cluster, long number, Duration timeout) {
+        String name = Instant.now().plus(timeout).toEpochMilli() + ":" + UUID.randomUUID();
+        SagaClient.Reply reply = cluster.client().sagas().enlist(id, marker(RESUMED + number, name));
         if (!reply.isOk() && !reply.isConflict()) {
             throw notResumed(id, State.UNAVAILABLE, reply.detail());
         }
@@ -130,7 +156,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
 
     private Found findActive(TransactionId id) {
         String failure = null;
-        for (Cluster cluster : clusters.all()) {
+        for (Cluster cluster : searchOrder(id)) {
             SagaClient.Reply reply = cluster.client().sagas().find(id);
             if (reply.isOk() && reply.body().path("saga").asBoolean(false)) {
                 requireActive(id, reply.body());
@@ -144,6 +170,14 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
                         State.NOT_FOUND,
                         "the coordinators have no saga with this id. It may have finished and been forgotten")
                 : notResumed(id, State.UNAVAILABLE, failure);
+    }
+
+    /** Begins with the likely owner, because each unreachable cluster delays the search. */
+    private List<Cluster> searchOrder(TransactionId id) {
+        Cluster likely = clusters.get(clusters.choose(id));
+        return clusters.all().stream()
+                .sorted(Comparator.comparing(cluster -> !cluster.equals(likely)))
+                .toList();
     }
 
     private static void requireActive(TransactionId id, JsonValue view) {
