@@ -181,6 +181,24 @@ abstract class OutboxCases {
     }
 
     @Test
+    void requestsOfOneSagaSendMessagesWithDistinctIds(@Autowired GlobalTransactionTemplate template) {
+        GlobalTransactionOptions options =
+                GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofDays(1));
+        for (String value : List.of("requested", "approved", "paid")) {
+            options = options.withResume(template.execute(options, saga -> {
+                send(value);
+                return Objects.requireNonNull(saga).suspend();
+            }));
+        }
+        template.execute(options, saga -> true);
+
+        assertThat(delivered()).containsExactlyInAnyOrder("requested", "approved", "paid");
+        assertThat(Kafka.records(topic))
+                .map(record -> Kafka.header(record, OutboxHeaders.MESSAGE_ID))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void keepsTheOrderOfSendsWithoutALocalTransaction() {
         List<String> values =
                 IntStream.range(0, 100).mapToObj(Integer::toString).toList();

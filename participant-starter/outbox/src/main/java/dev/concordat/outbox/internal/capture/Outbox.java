@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.capture;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.BranchId;
 import io.micrometer.observation.Observation;
@@ -96,7 +97,12 @@ public final class Outbox {
         }
 
         String id = scope.transaction() + ":"
-                + scope.branches().ownBranch().map(BranchId::value).orElse("0") + ":"
+                + scope.branches()
+                        .ownBranch()
+                        .or(() -> scope.saga().flatMap(SagaContext::resumptionPrefix))
+                        .map(BranchId::value)
+                        .orElse("0")
+                + ":"
                 + messagesOf(scope).nextNumber();
         Message message = encoder.encode(id, traceHeaders());
         if (message.size() > maxBytes) {

@@ -30,9 +30,13 @@ public final class HeldRows implements ParticipantResource {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldRows.class);
 
+    /** Saga steps may be many and wait for days. The coordinators know each of them, so recovery rarely needs them. */
+    private static final Duration STEP_SCAN_INTERVAL = Duration.ofMinutes(1);
+
     private final OutboxStores stores;
     private final Gid.Owner owner;
     private final BooleanSupplier incomplete;
+    private volatile long nextStepScan = System.nanoTime();
 
     /** What a database has of a branch: messages that are still held, or else its outcome. */
     private record BranchState(
@@ -141,10 +145,14 @@ public final class HeldRows implements ParticipantResource {
     /** Includes the branches of {@link LegacyHeldRows}. */
     @Override
     public List<PreparedBranch> inDoubt() {
+        boolean withSteps = System.nanoTime() - nextStepScan >= 0;
+        if (withSteps) {
+            nextStepScan = System.nanoTime() + STEP_SCAN_INTERVAL.toNanos();
+        }
         List<PreparedBranch> held = new ArrayList<>();
         for (OutboxStore store : stores.all()) {
             try {
-                held.addAll(store.held(owner).branches());
+                held.addAll(store.held(owner).branches(withSteps));
             } catch (DataAccessException e) {
                 LOG.debug("Could not list the held messages of a database", e);
             }

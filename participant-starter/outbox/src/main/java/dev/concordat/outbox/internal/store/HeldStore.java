@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.Connection;
@@ -86,11 +87,12 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
         });
     }
 
-    List<PreparedBranch> branches() {
+    List<PreparedBranch> branches(boolean withSteps) {
+        String filter = withSteps ? "" : " and held_by not like '" + StepIds.likePattern() + "'";
         return new JdbcTemplate(dataSource)
                 .query(
                         "select held_by, " + table.dialect().oldestSeconds + ", max(held_millis) from " + table.name()
-                                + " where held_by is not null and participant = ? group by held_by",
+                                + " where held_by is not null and participant = ?" + filter + " group by held_by",
                         (row, number) -> new PreparedBranch(
                                 BranchKey.parse(row.getString(1)),
                                 Duration.ofMillis((long) Math.max(0, row.getDouble(2) * 1_000)),

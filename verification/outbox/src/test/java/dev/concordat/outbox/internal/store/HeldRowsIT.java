@@ -99,6 +99,20 @@ class HeldRowsIT {
         }
 
         @Test
+        void listsSagaStepsOnlyInSomeRounds() {
+            BranchKey step = key("1.0s.0outbox2");
+            BranchKey other = key("2.0outbox2");
+            List.of(step, other).forEach(branch -> rows.hold(stores.all().get(0), message(id), branch, TIMEOUT));
+
+            assertThat(rows.inDoubt()).map(found -> found.branch().branch()).contains(step.branch());
+            assertThat(rows.inDoubt())
+                    .map(found -> found.branch().branch())
+                    .contains(other.branch())
+                    .doesNotContain(step.branch());
+            List.of(step, other).forEach(rows::rollback);
+        }
+
+        @Test
         void operatorRetriesAndDiscardsOnlyStuckMessages() {
             stores.all().get(0).insert(List.of(message(id), message(id + "-behind")));
             jdbc.update(
