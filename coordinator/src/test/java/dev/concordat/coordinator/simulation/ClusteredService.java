@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.InDoubtAges;
+import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
@@ -129,7 +130,7 @@ final class ClusteredService {
         BranchClusterCheck echo = new BranchClusterCheck(cluster);
         work(id, cluster, registry, echo, callees, () -> {
             CompletionPlan.Step step = CompletionPlan.of(registry.sealForCompletion());
-            echo.misplaced(MultiClusterSimulation.DEFAULT).forEach((other, branches) -> {
+            echo.wrongClusterBranches(MultiClusterSimulation.DEFAULT).forEach((other, branches) -> {
                 context.reached.add(Goal.MISPLACED_BRANCH_ABORTED);
                 context.cluster(other).abort(id, branches);
             });
@@ -194,7 +195,7 @@ final class ClusteredService {
             BranchClusterCheck echo,
             List<ClusteredService> callees,
             Runnable callback) {
-        BranchId local = registry.openLocal();
+        BranchId local = registry.local().open();
         BranchKey key = cluster.key(id, local);
         boolean fenced = fence.containsKey(row(key));
         if (!fenced) {
@@ -202,24 +203,24 @@ final class ClusteredService {
                     new Gid(owner, key, Duration.ofMillis(MultiClusterSimulation.TIMEOUT)).format(),
                     context.eventQueue.now());
         }
-        registry.recordVote(local, fenced ? Vote.REFUSED : Vote.PREPARED);
+        registry.local().recordVote(local, fenced ? Vote.REFUSED : Vote.PREPARED);
         if (callees.isEmpty()) {
             callback.run();
             return;
         }
-        BranchId call = registry.openCall();
+        BranchId call = registry.calls().open();
         String header = new TransactionHeader(id, Duration.ofMillis(MultiClusterSimulation.TIMEOUT), call)
                 .withCluster(cluster.headerParameter())
                 .format();
         call(header, callees, response -> {
             if (response == null) {
-                registry.recordLostCall(call, callees.getFirst().name, "no response");
+                registry.calls().recordLost(call, callees.getFirst().name, "no response");
             } else if (response.ok()) {
                 BranchesHeader votes = BranchesHeader.parse(response.branches());
                 boolean unchecked = released || context.is(ClusterMutant.ACCEPTS_A_VOTE_WITHOUT_THE_CLUSTER);
-                registry.recordResponse(call, unchecked ? votes : echo.check(votes, registry));
+                registry.calls().recordResponse(call, unchecked ? votes : echo.check(votes, registry));
             } else {
-                registry.recordErrorResponse(call, BranchesHeader.parse(response.branches()));
+                registry.calls().recordErrorResponse(call, BranchesHeader.parse(response.branches()));
                 registry.setRollbackOnly("requested", "a call failed");
             }
             callback.run();
@@ -252,21 +253,21 @@ final class ClusteredService {
     }
 
     private boolean execute(Order order, BranchKey key) {
-        PhaseTwoPlan plan = new PhaseTwoPlan(order, null);
-        PhaseTwoPlan.Step step = plan.start();
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.of(order), null);
+        PhaseTwoPlan.Step<?> step = plan.start();
         while (true) {
             switch (step) {
-                case PhaseTwoPlan.Step.FindPrepared find ->
+                case PhaseTwoPlan.Step.FindPrepared<?> find ->
                     step = plan.onPreparedLookup(prepared.keySet().stream()
                             .filter(gid -> gid.startsWith(Gid.prefix(owner, key)))
                             .findFirst()
                             .orElse(null));
-                case PhaseTwoPlan.Step.FindFence find -> step = plan.onFenceLookup(fence.get(row(key)));
-                case PhaseTwoPlan.Step.Perform perform -> step = plan.onPerformed(perform(perform, key));
-                case PhaseTwoPlan.Step.Busy busy -> {
+                case PhaseTwoPlan.Step.FindFence<?> find -> step = plan.onFenceLookup(fence.get(row(key)));
+                case PhaseTwoPlan.Step.Perform<?> perform -> step = plan.onPerformed(perform(perform, key));
+                case PhaseTwoPlan.Step.Busy<?> busy -> {
                     return false;
                 }
-                case PhaseTwoPlan.Step.Done done -> {
+                case PhaseTwoPlan.Step.Done<?> done -> {
                     return done.result().result() == CommitResult.DONE
                             || done.result().result() == AbortResult.DONE;
                 }
@@ -274,7 +275,7 @@ final class ClusteredService {
         }
     }
 
-    private PhaseTwoPlan.Effect perform(PhaseTwoPlan.Step.Perform step, BranchKey key) {
+    private PhaseTwoPlan.Effect perform(PhaseTwoPlan.Step.Perform<?> step, BranchKey key) {
         if (step.action() instanceof BranchAction.WriteTombstone) {
             // The insert waits for the uncommitted fence row of the same branch under another cluster.
             if (prepared.keySet().stream()

@@ -181,7 +181,7 @@ final class HeldBranches {
 
     private void refuse(SimulatedService.Task task, Consumer<SimulatedService.TaskResult> reply) {
         BranchRegistry registry = BranchRegistry.ofCall(task.branch(), service.name);
-        registry.recordVote(registry.openLocal(), Vote.REFUSED);
+        registry.local().recordVote(registry.local().open(), Vote.REFUSED);
         reply.accept(new SimulatedService.TaskResult(registry.sealAndReport(), 0, null));
     }
 

@@ -181,7 +181,7 @@ final class SimulatedInitiator {
         if (diesAt(CrashPoint.CALLER_BEFORE_CALL)) {
             return;
         }
-        BranchId branch = registry.openCall();
+        BranchId branch = registry.calls().open();
         given.add(branch);
         SimulatedService target = context.services[service];
         SimulatedService.Instance instance = target.anyInstance();
@@ -237,7 +237,7 @@ final class SimulatedInitiator {
         if (alive) {
             context.cover(CoverageGoal.CALL_LOST);
             works = false;
-            registry.recordLostCall(branch, participant, "no answer");
+            registry.calls().recordLost(branch, participant, "no answer");
             enlist(service, branch, participant, null);
         }
     }
@@ -260,7 +260,7 @@ final class SimulatedInitiator {
                     .filter(entry -> entry.vote() != Vote.REFUSED)
                     .toList());
         }
-        registry.recordResponse(branch, header);
+        registry.calls().recordResponse(branch, header);
         header.branches().forEach(entry -> {
             if (!given.contains(entry.branch())) {
                 given.add(entry.branch());
@@ -291,7 +291,7 @@ final class SimulatedInitiator {
         // instance.
         long delta = (service == 0 ? -1 : 1) * (amount + step / Network.SERVICES);
         int row = (account + step / Network.SERVICES) % context.accounts;
-        BranchId branch = registry.openCall();
+        BranchId branch = registry.calls().open();
         heldSend(service, branch, row, delta, 2_500, response -> onHeldResponse(step, service, branch, response));
     }
 
@@ -386,7 +386,7 @@ final class SimulatedInitiator {
      * refused.
      */
     private void sendLateCall() {
-        heldSend(0, registry.openCall(), account, 0, 2_000, ignored -> {});
+        heldSend(0, registry.calls().open(), account, 0, 2_000, ignored -> {});
     }
 
     private void enlist(int service, BranchId branch, ParticipantName participant, @Nullable Vote vote) {

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.InDoubtAges;
+import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.PreparePlan;
@@ -272,7 +273,7 @@ final class SimulatedService {
                 return;
             }
             purger.received(task);
-            BranchId local = registry.openLocal();
+            BranchId local = registry.local().open();
             if (!database.isUp()) {
                 refuse(registry, local, reply);
             } else if (database.fence(key) != null
@@ -289,7 +290,7 @@ final class SimulatedService {
         }
 
         private void refuse(BranchRegistry registry, BranchId local, Consumer<TaskResult> reply) {
-            registry.recordVote(local, Vote.REFUSED);
+            registry.local().recordVote(local, Vote.REFUSED);
             reply.accept(new TaskResult(registry.sealAndReport(), 0));
         }
 
@@ -324,7 +325,7 @@ final class SimulatedService {
 
         /** Calls another service from within this branch. */
         private void callDownstream(Task task, BranchRegistry registry, Runnable callback) {
-            BranchId child = registry.openCall();
+            BranchId child = registry.calls().open();
             SimulatedService other = context.services[1 - number];
             Instance target = other.anyInstance();
             Task inner = new Task(task.id(), child, task.account(), -task.delta(), false, false, false, task.timeout());
@@ -340,7 +341,7 @@ final class SimulatedService {
                         public void onResponse(TaskResult response) {
                             if (up && incarnation == ownIncarnation) {
                                 context.cover(CoverageGoal.NESTED_BRANCH_VOTED);
-                                registry.recordResponse(child, response.header());
+                                registry.calls().recordResponse(child, response.header());
                                 callback.run();
                             }
                         }
@@ -357,7 +358,7 @@ final class SimulatedService {
 
                         private void lost() {
                             if (up && incarnation == ownIncarnation) {
-                                registry.recordLostCall(child, other.name, "no answer");
+                                registry.calls().recordLost(child, other.name, "no answer");
                                 callback.run();
                             }
                         }
@@ -377,7 +378,7 @@ final class SimulatedService {
                 if (voted == Vote.PREPARED && task.audits() && number != STRAY) {
                     context.checks.onAuditRead(work.key, number);
                 }
-                registry.recordVote(local, voted);
+                registry.local().recordVote(local, voted);
                 reply.accept(new TaskResult(registry.sealAndReport(), sum));
                 crashesAt(CrashPoint.SERVICE_AFTER_VOTE);
             });
@@ -528,7 +529,7 @@ final class SimulatedService {
         private void settle(Order order, BranchKey key, Consumer<@Nullable BranchResult> done) {
             if (context.is(Mutation.ACKS_BEFORE_EXECUTING) && order == Order.COMMIT && database.find(key) != null) {
                 after(context.between(20, 900), () -> database.commitPrepared(key));
-                done.accept(checked(order, key, new BranchAction.Result(CommitResult.DONE, null)));
+                done.accept(checked(order, key, new BranchAction.Result<>(CommitResult.DONE, null)));
                 return;
             }
             held.order(order, key, vote -> {
@@ -536,7 +537,7 @@ final class SimulatedService {
                     done.accept(checked(order, key, vote.wireName(), null));
                     return;
                 }
-                PhaseTwoPlan plan = new PhaseTwoPlan(order, remembered.remove(key));
+                PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.of(order), remembered.remove(key));
                 runStep(order, key, plan, plan.start(), null, done);
             });
         }
@@ -544,12 +545,12 @@ final class SimulatedService {
         private void runStep(
                 Order order,
                 BranchKey key,
-                PhaseTwoPlan plan,
-                PhaseTwoPlan.Step step,
+                PhaseTwoPlan<?> plan,
+                PhaseTwoPlan.Step<?> step,
                 @Nullable FenceKind seenEarly,
                 Consumer<@Nullable BranchResult> done) {
             after(context.between(0, LONGEST_STEP + 1), () -> {
-                if (step instanceof PhaseTwoPlan.Step.Done completedStep) {
+                if (step instanceof PhaseTwoPlan.Step.Done<?> completedStep) {
                     done.accept(checked(order, key, completedStep.result()));
                 } else if (step instanceof PhaseTwoPlan.Step.Busy || !database.isUp()) {
                     done.accept(later(order, key));
@@ -565,7 +566,7 @@ final class SimulatedService {
                 } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
                     FenceKind found = context.is(Mutation.READS_FENCE_FIRST) ? seenEarly : database.fence(key);
                     runStep(order, key, plan, plan.onFenceLookup(found), null, done);
-                } else if (step instanceof PhaseTwoPlan.Step.Perform act) {
+                } else if (step instanceof PhaseTwoPlan.Step.Perform<?> act) {
                     PhaseTwoPlan.Effect effect = perform(act.action(), key);
                     if (!up) {
                         return;
@@ -580,7 +581,7 @@ final class SimulatedService {
         }
 
         /** Performs the action and returns its result; null if the outcome is unknown. */
-        private PhaseTwoPlan.@Nullable Effect perform(BranchAction move, BranchKey key) {
+        private PhaseTwoPlan.@Nullable Effect perform(BranchAction<?> move, BranchKey key) {
             boolean commits = move instanceof BranchAction.CommitPrepared;
             boolean rollsBack = move instanceof BranchAction.RollBackPrepared;
             CrashPoint before = commits
@@ -614,7 +615,7 @@ final class SimulatedService {
                     : database.leaveTombstone(key);
         }
 
-        private @Nullable BranchResult checked(Order order, BranchKey key, BranchAction.Result response) {
+        private @Nullable BranchResult checked(Order order, BranchKey key, BranchAction.Result<?> response) {
             String word = response.result().wireName();
             if (response.result() == CommitResult.HAZARD && context.is(Mutation.TREATS_NOT_FOUND_AS_DONE)) {
                 word = CommitResult.DONE.wireName();
@@ -633,7 +634,7 @@ final class SimulatedService {
 
         private @Nullable BranchResult later(Order order, BranchKey key) {
             if (context.is(Mutation.LEAVES_NO_TOMBSTONE) && order == Order.ABORT && database.find(key) == null) {
-                return checked(order, key, new BranchAction.Result(AbortResult.DONE, null));
+                return checked(order, key, new BranchAction.Result<>(AbortResult.DONE, null));
             }
             String word =
                     switch (order) {

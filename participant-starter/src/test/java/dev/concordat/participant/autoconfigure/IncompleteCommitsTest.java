@@ -52,9 +52,10 @@ class IncompleteCommitsTest {
     private static void commit(GlobalTransactionTemplate template) {
         template.execute(GlobalTransactionOptions.DEFAULTS, transaction -> {
             var registry = BranchScope.current().orElseThrow().branches();
-            registry.recordVote(registry.openLocal(), Vote.PREPARED);
-            registry.recordResponse(
-                    registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+            registry.calls()
+                    .recordResponse(
+                            registry.calls().open(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
             return "done";
         });
     }

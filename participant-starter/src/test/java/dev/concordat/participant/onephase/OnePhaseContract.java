@@ -272,7 +272,7 @@ abstract class OnePhaseContract {
     void takesTwoPhasesAfterACallThatOnlyRead(Style style) {
         write(style, () -> {
             BranchRegistry registry = BranchScope.current().orElseThrow().branches();
-            registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
+            registry.calls().recordResponse(registry.calls().open(), new BranchesHeader(List.of()));
         });
 
         assertCommittedInTwoPhases(1);

@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
@@ -33,7 +34,7 @@ final class CallOrigin {
         SnapshotGuard.failSubmittersOfTask();
         return BranchScope.current()
                 .map(scope -> new CallOrigin(calls, scope, false))
-                .or(() -> BranchScope.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));
+                .or(() -> ThreadBinding.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));
     }
 
     /** Returns whether this is the context of the current thread. */

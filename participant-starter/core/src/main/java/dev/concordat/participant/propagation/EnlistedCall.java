@@ -56,7 +56,7 @@ final class EnlistedCall implements OutgoingCall {
         return new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
                 .withPrepare(scope.prepareMode())
                 .withCompactBranches()
-                .withLocked(scope.hasLocked())
+                .withLocked(scope.locks().isAnyHeld())
                 .withSaga(scope.saga().isPresent())
                 .withCluster(scope.cluster().headerParameter());
     }
@@ -77,9 +77,9 @@ final class EnlistedCall implements OutgoingCall {
             SagaCalls.checkSteps(scope, address, header);
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             if (status < FIRST_ERROR) {
-                scope.branches().recordResponse(branch, verified);
+                scope.branches().calls().recordResponse(branch, verified);
             } else {
-                scope.branches().recordErrorResponse(branch, verified);
+                scope.branches().calls().recordErrorResponse(branch, verified);
             }
             header.branches().stream()
                     .filter(entry -> isCalleeBranch(entry.branch().value()))
@@ -134,7 +134,7 @@ final class EnlistedCall implements OutgoingCall {
                     ". If the proxy logs 'upstream sent too big header', the branch list exceeded its limit on the size"
                             + " of response headers, 4 KiB by default in nginx: set proxy_buffer_size 16k and proxy_buffers 8 16k,"
                             + " or combine writes in fewer local transactions";
-            scope.setHint(detail);
+            scope.setFailureHint(detail);
         } else if (status == FIRST_ERROR && scope.saga().isPresent()) {
             BranchRefusedException rejected = onAbort(SagaCalls.rejectedBy(address));
             markLost(detail);
@@ -160,11 +160,11 @@ final class EnlistedCall implements OutgoingCall {
     /** Records that the transaction does not need this call's response. */
     void abandon() {
         if (ended.compareAndSet(false, true)) {
-            scope.branches().recordAbandonedCall(branch, calls.participantAt(address));
+            scope.branches().calls().recordAbandoned(branch, calls.participantAt(address));
         }
     }
 
     private void markLost(String detail) {
-        scope.branches().recordLostCall(branch, calls.participantAt(address), detail);
+        scope.branches().calls().recordLost(branch, calls.participantAt(address), detail);
     }
 }

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CommonPoolTasks;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
@@ -84,7 +85,7 @@ public final class OutgoingCalls {
             if (CommonPoolTasks.mayHaveSubmitter() && !isExcluded(address)) {
                 SnapshotGuard.failSubmittersOfTask();
             }
-            return BranchScope.strayThreadOrigin().flatMap(origin -> openOnStrayThread(origin, address));
+            return ThreadBinding.strayThreadOrigin().flatMap(origin -> openOnStrayThread(origin, address));
         }
         if (isOpen(scope, existingHeader)) {
             return Optional.empty();
@@ -139,7 +140,7 @@ public final class OutgoingCalls {
         }
         BranchId branch;
         try {
-            branch = scope.branches().openCall();
+            branch = scope.branches().calls().open();
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
@@ -163,7 +164,7 @@ public final class OutgoingCalls {
         try {
             TransactionHeader header = TransactionHeader.parse(existingHeader);
             return header.transaction().equals(scope.transaction())
-                    && scope.branches().isOpenCall(header.branch());
+                    && scope.branches().calls().isOpen(header.branch());
         } catch (IllegalArgumentException malformed) {
             return false;
         }

@@ -33,8 +33,9 @@ class AwaitCompletionTest {
         @GlobalTransactional
         public void byDefault() {
             BranchRegistry registry = BranchScope.current().orElseThrow().branches();
-            registry.recordResponse(
-                    registry.openCall(), BranchesHeader.parse("\"1\";participant=\"hotel\";vote=prepared"));
+            registry.calls()
+                    .recordResponse(
+                            registry.calls().open(), BranchesHeader.parse("\"1\";participant=\"hotel\";vote=prepared"));
         }
     }
 

@@ -168,7 +168,7 @@ class OutgoingCallTest {
 
         assertThat(boundTransaction.registry.rollbackCause().orElseThrow().detail())
                 .contains("4 KiB", "proxy_buffer_size");
-        assertThat(boundTransaction.scope.hint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
+        assertThat(boundTransaction.scope.failureHint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
     }
 
     /** An RFC 9651 library sends no field for an empty list, so such a participant sends this item instead. */

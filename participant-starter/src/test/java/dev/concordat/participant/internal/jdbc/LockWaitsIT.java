@@ -140,7 +140,7 @@ class LockWaitsIT {
                     }))
                     .hasMessage("not found");
 
-            assertThat(BranchScope.current().orElseThrow().hint()).hasValueSatisfying(hint -> assertThat(hint)
+            assertThat(BranchScope.current().orElseThrow().failureHint()).hasValueSatisfying(hint -> assertThat(hint)
                     .contains("branch 2 has used note, in which branch 1")
                     .contains("@Transactional"));
         } finally {

@@ -89,7 +89,7 @@ public final class PooledService implements AutoCloseable {
         } finally {
             binding.close();
         }
-        return registry.preparedBranches().stream()
+        return registry.local().prepared().stream()
                 .map(branch -> new BranchKey(call.transaction(), branch))
                 .toList();
     }

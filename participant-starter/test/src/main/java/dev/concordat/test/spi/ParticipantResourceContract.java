@@ -219,10 +219,10 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         } finally {
             binding.close();
         }
-        assertThat(branches.preparedBranches())
+        assertThat(branches.local().prepared())
                 .as("the branches that the work prepared")
                 .hasSize(1);
-        return cluster.key(id, branches.preparedBranches().get(0));
+        return cluster.key(id, branches.local().prepared().get(0));
     }
 
     private static CommitResult commit(ParticipantResource resource, BranchKey branch) {

@@ -121,7 +121,7 @@ class RestoreProcedureIT {
     /** Runs the work as a called service does, and reports to the initiator as its HTTP client does after a timeout. */
     private static void loseResponseOf(Runnable work) {
         BranchScope caller = BranchScope.current().orElseThrow();
-        BranchId call = caller.branches().openCall();
+        BranchId call = caller.branches().calls().open();
         BranchScope.Binding callee = new BranchScope(
                         caller.transaction(),
                         BranchRegistry.ofCall(call, new ParticipantName("restored")),
@@ -133,7 +133,7 @@ class RestoreProcedureIT {
         } finally {
             callee.close();
         }
-        caller.branches().recordLostCall(call, null, "timeout");
+        caller.branches().calls().recordLost(call, null, "timeout");
     }
 
     private ConfigurableApplicationContext service(JavaProcess coordinator) {

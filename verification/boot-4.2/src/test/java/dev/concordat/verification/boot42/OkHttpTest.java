@@ -221,7 +221,7 @@ class OkHttpTest {
     }
 
     private void assertCommits(int branches) {
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         registry.seal();
         assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.workCount()).isEqualTo(branches);

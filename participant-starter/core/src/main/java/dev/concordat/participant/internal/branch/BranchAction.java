@@ -1,43 +1,24 @@
 package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.branch.Order;
-import dev.concordat.protocol.AbortResult;
-import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.WireName;
 import org.jspecify.annotations.Nullable;
 
-/** The next action in executing an {@link Order}. */
-public sealed interface BranchAction {
+/** The next action in executing an {@link Order} whose result has the type {@code R}. */
+public sealed interface BranchAction<R extends WireName> {
 
     /** Commit the prepared transaction, then read the evidence again. */
-    record CommitPrepared() implements BranchAction {}
+    record CommitPrepared<R extends WireName>() implements BranchAction<R> {}
 
     /** Roll back the prepared transaction, then read the evidence again. */
-    record RollBackPrepared() implements BranchAction {}
+    record RollBackPrepared<R extends WireName>() implements BranchAction<R> {}
 
     /** Write a tombstone, then read the evidence again. */
-    record WriteTombstone() implements BranchAction {}
+    record WriteTombstone<R extends WireName>() implements BranchAction<R> {}
 
     /** No action is possible now; the order must be retried. */
-    record Retry(String detail) implements BranchAction {}
+    record Retry<R extends WireName>(String detail) implements BranchAction<R> {}
 
     /** Return this result; the order needs no further action. */
-    record Result(WireName result, @Nullable String detail) implements BranchAction {
-
-        /** Creates the result of a prepare order. */
-        static Result vote(Vote vote, @Nullable String detail) {
-            return new Result(vote, detail);
-        }
-
-        /** Creates the result of a commit order. */
-        static Result commit(CommitResult result, @Nullable String detail) {
-            return new Result(result, detail);
-        }
-
-        /** Creates the result of an abort order. */
-        static Result abort(AbortResult result, @Nullable String detail) {
-            return new Result(result, detail);
-        }
-    }
+    record Result<R extends WireName>(R result, @Nullable String detail) implements BranchAction<R> {}
 }

@@ -91,7 +91,7 @@ public final class BranchClusterCheck {
     }
 
     /** Returns the misplaced branches by the id of the cluster that must abort them. */
-    public synchronized Map<String, List<BranchRequest>> misplaced(String defaultCluster) {
+    public synchronized Map<String, List<BranchRequest>> wrongClusterBranches(String defaultCluster) {
         Map<String, List<BranchRequest>> byCluster = new LinkedHashMap<>();
         for (Entry entry : misplaced.values()) {
             List<BranchRequest> branches = byCluster.computeIfAbsent(

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.branch;
 import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
-import dev.concordat.participant.internal.branch.RegisteredBranch.Responded;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
@@ -18,26 +17,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the branches that one context has opened and their states, from which the branch list is built. Once
- * {@linkplain #seal() sealed}, the registry accepts no more work, so no branch can join after the decision.
- * Thread-safe: it is the lock for its parts, which open and close branches, record local results and responses, track
- * missing work and build the lists.
+ * Determines how one context ends: whether it can commit, and with which branch list. The branches are recorded through
+ * {@link #local()} and {@link #calls()}. Once {@linkplain #seal() sealed}, the registry accepts no more work, so no branch can
+ * join after the decision. Thread-safe: it is the one lock for all its parts, so sealing is atomic with every recording.
  */
 public final class BranchRegistry {
 
     private final @Nullable BranchId ownBranch;
     private final BranchIdGenerator ids;
     private final ParticipantName self;
-    private final boolean toleratesLostCalls;
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
     private final HeldBranches held = new HeldBranches();
     private final AbortCauses causes = new AbortCauses();
-    private final CallResponses responses = new CallResponses(branches, held, causes);
     private final MissingWork missingWork;
     private final BranchLifecycle lifecycle;
-    private final LocalResults localResults;
+    private final LocalBranches localBranches;
+    private final CallBranches calls;
 
-    private int workCount;
     private boolean decisionRequired;
     private boolean twoPhaseRequired;
     private volatile boolean locked;
@@ -48,9 +44,9 @@ public final class BranchRegistry {
         this.ids = new BranchIdGenerator(prefix);
         this.self = self;
         this.missingWork = new MissingWork(self, branches);
-        this.toleratesLostCalls = toleratesLostCalls;
         this.lifecycle = new BranchLifecycle(ownBranch, ids, branches, causes, this::list);
-        this.localResults = new LocalResults(self, branches, lifecycle, held, missingWork, causes);
+        this.localBranches = new LocalBranches(this, self, branches, lifecycle, held, missingWork, causes);
+        this.calls = new CallBranches(this, lifecycle, branches, held, causes, toleratesLostCalls);
     }
 
     /** Creates the registry of an initiator. */
@@ -66,6 +62,16 @@ public final class BranchRegistry {
     /** Creates the registry of an incoming call that runs in branch {@code ownBranch}. */
     public static BranchRegistry ofCall(BranchId ownBranch, ParticipantName self) {
         return new BranchRegistry(ownBranch, ownBranch, self, false);
+    }
+
+    /** Returns the branches of this context's local transactions. */
+    public LocalBranches local() {
+        return localBranches;
+    }
+
+    /** Returns the branches of this context's outgoing calls. */
+    public CallBranches calls() {
+        return calls;
     }
 
     /** Returns the branch that this context runs in; empty for an initiator. */
@@ -87,174 +93,7 @@ public final class BranchRegistry {
 
     /** Counts the work so far that a commit would keep or that was refused. The count never decreases. */
     public synchronized int workCount() {
-        return workCount;
-    }
-
-    /**
-     * Records that a local transaction's statement was refused enlistment. If that transaction is rolled back, its work
-     * counts as missing, as if it had been enlisted.
-     */
-    public synchronized void recordRefusal() {
-        workCount++;
-    }
-
-    /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
-    public synchronized BranchId openLocal() {
-        return lifecycle.openLocal();
-    }
-
-    /**
-     * Assigns a branch id to a local transaction in one of several databases. The id ends with the database tag, so a
-     * duplicated request that is routed to different databases yields two branches, and the caller lists only the one
-     * whose response it received.
-     */
-    public synchronized BranchId openLocalIn(String databaseTag) {
-        return lifecycle.openLocalIn(databaseTag);
-    }
-
-    /**
-     * Returns the untagged id that the caller assigned to this branch. The caller could not know the database, so it
-     * may have aborted the branch under that id before the branch existed. Empty if this context generated the id.
-     */
-    public Optional<BranchId> callerAssignedId(BranchId branch, String databaseTag) {
-        return ownBranch().filter(name -> branch.value().equals(name.value() + "." + databaseTag));
-    }
-
-    /** Assigns a branch id to a call to another participant. */
-    public synchronized BranchId openCall() {
-        twoPhaseRequired = true;
-        return lifecycle.openCall();
-    }
-
-    /** Records the vote of a local transaction about which nothing else is known. */
-    public synchronized void recordVote(BranchId branch, Vote vote) {
-        recordVote(branch, vote, LocalWork.UNKNOWN, "it could not be prepared");
-    }
-
-    /**
-     * Records the vote of a local transaction.
-     *
-     * @param cause the reason for the refusal; ignored for other votes
-     */
-    public synchronized void recordVote(BranchId branch, Vote vote, LocalWork work, String cause) {
-        localResults.recordVote(branch, vote, work, cause);
-        if (vote == Vote.PREPARED) {
-            workCount++;
-        }
-    }
-
-    /**
-     * Records that a local transaction was abandoned after only reading. It does not count as missing work, and it may
-     * outlive the global transaction.
-     */
-    public synchronized void recordReadOnlyClose(BranchId branch) {
-        if (!isSealed()) {
-            recordVote(branch, Vote.READ_ONLY);
-        }
-    }
-
-    /**
-     * Records that a local transaction ended and that its work is now part of a branch that this instance holds open.
-     *
-     * @param heldBranch id of the held branch: {@code branch} itself, or the id from an earlier call
-     */
-    public synchronized void recordJoin(BranchId branch, BranchId heldBranch, String instance, LocalWork work) {
-        localResults.recordJoin(branch, heldBranch, instance, work);
-        workCount++;
-    }
-
-    /**
-     * Records the vote of a branch that this process held open for this context.
-     *
-     * @param cause the reason for the refusal; ignored for other votes
-     */
-    public synchronized void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause) {
-        localResults.recordHeldVote(branch, vote, cause);
-    }
-
-    /** Records the rollback of a local transaction about which nothing else is known. */
-    public synchronized void recordRollback(BranchId branch) {
-        recordRollback(branch, LocalWork.UNKNOWN);
-    }
-
-    /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
-    public synchronized void recordRollback(BranchId branch, LocalWork work) {
-        localResults.recordRollback(branch, work);
-    }
-
-    /** Like {@link #recordRollback(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
-    public synchronized void recordRollback(LocalWork work) {
-        if (!isSealed()) {
-            missingWork.add(work);
-        }
-    }
-
-    /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
-    public synchronized void recordLocalFailure(BranchId branch, LocalWork work) {
-        localResults.recordFailure(branch, work);
-    }
-
-    /** Whether there is rolled-back work that a later retry may still replace. */
-    public synchronized boolean hasMissingWork() {
-        return !missingWork.isEmpty();
-    }
-
-    /** Records the commit of a local transaction that may not have become a branch. */
-    public synchronized void recordLocalCommit(LocalWork work) {
-        if (!isSealed()) {
-            missingWork.clearRetriedBy(work);
-        }
-    }
-
-    /**
-     * Records the branches that a successful response reported.
-     *
-     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
-     */
-    public synchronized void recordResponse(BranchId call, BranchesHeader header) {
-        CallResponses.requireNestedIn(call, header);
-        lifecycle.close(call, new Responded());
-        recordLocks(header);
-        workCount += responses.recordSuccess(header);
-    }
-
-    /**
-     * Records an error response. The call contributes no work: its branches are left out of a commit, regardless of
-     * their votes.
-     *
-     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
-     */
-    public synchronized void recordErrorResponse(BranchId call, BranchesHeader header) {
-        CallResponses.requireNestedIn(call, header);
-        lifecycle.close(call, new Responded());
-        recordLocks(header);
-        responses.recordFailure(header);
-    }
-
-    private void recordLocks(BranchesHeader header) {
-        for (BranchesHeader.Entry entry : header.branches()) {
-            if (entry.isLocked()) {
-                markLocked();
-            }
-        }
-    }
-
-    /** Records a call whose response is not needed, such as a hedged attempt that lost. A commit leaves its work out. */
-    public synchronized void recordAbandonedCall(BranchId call, @Nullable ParticipantName participant) {
-        if (!isSealed()) {
-            lifecycle.close(call, new Lost(participant, true));
-        }
-    }
-
-    /** Records that a call ended without a usable response. */
-    public synchronized void recordLostCall(BranchId call, @Nullable ParticipantName participant, String detail) {
-        if (isSealed()) {
-            return;
-        }
-        lifecycle.close(call, new Lost(participant, false));
-        if (!toleratesLostCalls) {
-            setRollbackOnly("lost-call", detail);
-        }
+        return localBranches.workCount() + calls.workCount();
     }
 
     /**
@@ -276,10 +115,14 @@ public final class BranchRegistry {
      */
     public synchronized boolean trySealForOnePhase(BranchId branch) {
         boolean local = ownBranch == null && !twoPhaseRequired && !decisionRequired && !locked;
-        if (!local || isSealed() || causes.first().isPresent() || hasMissingWork() || !list().hasWorkOnlyIn(branch)) {
+        if (!local
+                || isSealed()
+                || causes.first().isPresent()
+                || !missingWork.isEmpty()
+                || !list().hasWorkOnlyIn(branch)) {
             return false;
         }
-        localResults.recordHeldVote(branch, Vote.READ_ONLY, null);
+        localBranches.recordHeldVote(branch, Vote.READ_ONLY, null);
         seal();
         return true;
     }
@@ -312,11 +155,6 @@ public final class BranchRegistry {
         return causes.global();
     }
 
-    /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
-    public synchronized void recordProblem(String problem) {
-        missingWork.recordProblem(problem);
-    }
-
     /** Returns the reason why the transaction is rollback-only, if it is. */
     public synchronized Optional<AbortCause> rollbackCause() {
         return causes.first();
@@ -325,11 +163,6 @@ public final class BranchRegistry {
     /** Whether the registry accepts no more work. */
     public synchronized boolean isSealed() {
         return lifecycle.isSealed();
-    }
-
-    /** Whether this branch id belongs to a call that is still in flight. */
-    public synchronized boolean isOpenCall(BranchId branch) {
-        return lifecycle.isOpenCall(branch);
     }
 
     /** Whether no branch or call has been opened so far. */
@@ -366,11 +199,6 @@ public final class BranchRegistry {
         return new BranchReport(ownBranch, list(), locked).ofSuccess(refusal, hasLeftOutBranches());
     }
 
-    /** Returns this context's local branches that are prepared. */
-    public synchronized List<BranchId> preparedBranches() {
-        return lifecycle.prepared();
-    }
-
     /**
      * Seals the registry and returns the header that a participant sends to its caller in an error response. The header
      * has no vote that could be committed. Branches that may still be prepared are listed as refused, so that an abort
@@ -391,7 +219,7 @@ public final class BranchRegistry {
 
     /** Whether a branch may be prepared that a commit does not include, here or in a nested call. */
     public synchronized boolean hasLeftOutBranches() {
-        return responses.hasLeftOut() || !leftOutIds().isEmpty();
+        return calls.mayHaveUnnamedBranches() || !leftOutIds().isEmpty();
     }
 
     /** Returns the ids of the lost calls and of the known branches that a commit does not include. */
@@ -412,6 +240,6 @@ public final class BranchRegistry {
     }
 
     private BranchList list() {
-        return new BranchList(self, branches, held, decisionRequired || responses.hasLeftOut());
+        return new BranchList(self, branches, held, decisionRequired || calls.mayHaveUnnamedBranches());
     }
 }

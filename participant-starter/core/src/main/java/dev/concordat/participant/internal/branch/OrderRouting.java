@@ -5,13 +5,10 @@ import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Foreign;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
-import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Routes an order whose branch may be in any of several databases. Every database is queried first. An unreachable one
@@ -34,8 +31,8 @@ public final class OrderRouting {
         /** No database has the branch, but late work could arrive in any of them; send the order to all. */
         record ToAll() implements Route {}
 
-        /** Return this result without sending the order to any database. */
-        record Resolved(BranchAction.Result result) implements Route {}
+        /** Return this result without sending the commit to any database. */
+        record Resolved(BranchAction.Result<CommitResult> result) implements Route {}
 
         /** No conclusion is possible now; the order must be retried. */
         record Retry(String reason) implements Route {}
@@ -58,7 +55,7 @@ public final class OrderRouting {
         }
         if (holders.size() > 1) {
             return order == Order.COMMIT
-                    ? new Route.Resolved(BranchAction.Result.commit(CommitResult.HAZARD, DUPLICATE_BRANCH))
+                    ? new Route.Resolved(new BranchAction.Result<>(CommitResult.HAZARD, DUPLICATE_BRANCH))
                     : new Route.Retry(DUPLICATE_BRANCH);
         }
         if (holders.size() == 1) {
@@ -79,46 +76,12 @@ public final class OrderRouting {
                 || (evidence instanceof Fenced fenced && fenced.kind() == FenceKind.WORK);
     }
 
-    private static BranchAction.Result resultForMissingBranch(List<Optional<BranchEvidence>> evidence) {
+    private static BranchAction.Result<CommitResult> resultForMissingBranch(List<Optional<BranchEvidence>> evidence) {
         BranchEvidence strongest = evidence.stream()
                 .flatMap(Optional::stream)
                 .filter(Fenced.class::isInstance)
                 .findFirst()
                 .orElse(new Absent());
-        return (BranchAction.Result) BranchStateMachine.next(Order.COMMIT, strongest);
-    }
-
-    /**
-     * Combines the results of all databases into one.
-     *
-     * @param results the result of each database; null for an unreachable database
-     * @return null if a prepare order has no conclusive vote
-     */
-    public static BranchAction.@Nullable Result combine(Order order, List<BranchAction.@Nullable Result> results) {
-        BranchAction.Result decisive = null;
-        for (BranchAction.Result result : results) {
-            if (result != null && !holdsNoWork(result)) {
-                decisive = result;
-            }
-        }
-        if (decisive != null) {
-            return decisive;
-        }
-        boolean allResponded = results.stream().noneMatch(result -> result == null);
-        return switch (order) {
-            case PREPARE ->
-                allResponded ? BranchAction.Result.vote(Vote.REFUSED, "not prepared in any database") : null;
-            case ABORT ->
-                allResponded
-                        ? BranchAction.Result.abort(AbortResult.DONE, null)
-                        : BranchAction.Result.abort(
-                                AbortResult.RETRY, "a database that may contain this branch is unreachable");
-            case COMMIT -> throw new IllegalArgumentException("a commit never goes to all databases");
-        };
-    }
-
-    /** Whether this is the result of a database that no longer holds any work of the branch. */
-    private static boolean holdsNoWork(BranchAction.Result result) {
-        return result.result() == AbortResult.DONE || result.result() == Vote.REFUSED;
+        return (BranchAction.Result<CommitResult>) BranchStateMachine.next(OrderType.COMMIT, strongest);
     }
 }

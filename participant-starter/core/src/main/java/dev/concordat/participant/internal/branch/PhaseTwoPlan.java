@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.AbortResult;
-import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.WireName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,35 +13,35 @@ import org.jspecify.annotations.Nullable;
  * again until there is a result. Each method takes the result of a step and returns the next step. Pure apart from its
  * own fields; not thread-safe.
  */
-public final class PhaseTwoPlan {
+public final class PhaseTwoPlan<R extends WireName> {
 
     private static final int MAX_READS = 4;
-    private static final Step BUSY = new Step.Busy("the branch is still active");
+    private static final String STILL_ACTIVE = "the branch is still active";
 
     /** The next step for the runner to execute. */
-    public sealed interface Step {
+    public sealed interface Step<R extends WireName> {
 
         /** Query the branch's prepared transaction, then call {@link PhaseTwoPlan#onPreparedLookup}. */
-        record FindPrepared() implements Step {}
+        record FindPrepared<R extends WireName>() implements Step<R> {}
 
         /**
          * Query the visible fence row, then call {@link PhaseTwoPlan#onFenceLookup}. This step follows the query for the
          * prepared transaction, so it detects a branch that commits in between.
          */
-        record FindFence() implements Step {}
+        record FindFence<R extends WireName>() implements Step<R> {}
 
         /**
          * Execute this action, then call {@link PhaseTwoPlan#onPerformed}.
          *
          * @param gid name of the prepared transaction; empty for a tombstone
          */
-        record Perform(BranchAction action, String gid) implements Step {}
+        record Perform<R extends WireName>(BranchAction<R> action, String gid) implements Step<R> {}
 
         /** Final step: return this result. */
-        record Done(BranchAction.Result result) implements Step {}
+        record Done<R extends WireName>(BranchAction.Result<R> result) implements Step<R> {}
 
         /** Final step: no action is possible now, and the order must be retried. */
-        record Busy(String reason) implements Step {}
+        record Busy<R extends WireName>(String reason) implements Step<R> {}
     }
 
     /** The result of executing an action. */
@@ -54,7 +54,7 @@ public final class PhaseTwoPlan {
         BUSY
     }
 
-    private final Order order;
+    private final OrderType<R> type;
     private final @Nullable String cachedGid;
     private final boolean withdrawal;
     private boolean lookupSkipped;
@@ -62,12 +62,12 @@ public final class PhaseTwoPlan {
     private int reads;
 
     /** Creates a plan. {@code cachedGid} is the cached gid, if any, which saves the lookup before a commit. */
-    public PhaseTwoPlan(Order order, @Nullable String cachedGid) {
-        this(order, cachedGid, false);
+    public PhaseTwoPlan(OrderType<R> type, @Nullable String cachedGid) {
+        this(type, cachedGid, false);
     }
 
-    private PhaseTwoPlan(Order order, @Nullable String cachedGid, boolean withdrawal) {
-        this.order = order;
+    private PhaseTwoPlan(OrderType<R> type, @Nullable String cachedGid, boolean withdrawal) {
+        this.type = type;
         this.cachedGid = cachedGid;
         this.withdrawal = withdrawal;
     }
@@ -77,72 +77,76 @@ public final class PhaseTwoPlan {
      * list. A duplicated request may run twice concurrently, and the other execution can prepare the branch as soon as
      * this one has released the gid. That prepared transaction belongs to the other execution and may be committed.
      */
-    public static PhaseTwoPlan withdrawal(@Nullable String cachedGid) {
-        return new PhaseTwoPlan(Order.ABORT, cachedGid, true);
+    public static PhaseTwoPlan<AbortResult> withdrawal(@Nullable String cachedGid) {
+        return new PhaseTwoPlan<>(OrderType.ABORT, cachedGid, true);
+    }
+
+    public OrderType<R> type() {
+        return type;
     }
 
     /** Returns the first step. */
-    public Step start() {
+    public Step<R> start() {
         if (cachedGid != null && withdrawal) {
-            return new Step.Perform(new BranchAction.RollBackPrepared(), cachedGid);
+            return new Step.Perform<>(new BranchAction.RollBackPrepared<>(), cachedGid);
         }
-        if (cachedGid != null && order == Order.COMMIT) {
+        if (cachedGid != null && type.order() == Order.COMMIT) {
             lookupSkipped = true;
-            return new Step.Perform(new BranchAction.CommitPrepared(), cachedGid);
+            return new Step.Perform<>(new BranchAction.CommitPrepared<>(), cachedGid);
         }
         return readEvidence();
     }
 
-    private Step readEvidence() {
+    private Step<R> readEvidence() {
         reads++;
-        return reads > MAX_READS ? BUSY : new Step.FindPrepared();
+        return reads > MAX_READS ? new Step.Busy<>(STILL_ACTIVE) : new Step.FindPrepared<>();
     }
 
     /** Continues with the gid of the prepared transaction, or null if there is none. */
-    public Step onPreparedLookup(@Nullable String gid) {
-        return gid == null ? new Step.FindFence() : nextStep(new Prepared(), gid);
+    public Step<R> onPreparedLookup(@Nullable String gid) {
+        return gid == null ? new Step.FindFence<>() : nextStep(new Prepared(), gid);
     }
 
     /** Continues after finding a prepared transaction of {@code owner}, which the role {@code currentRole} may not finish. */
-    public Step onForeignOwner(String owner, String currentRole) {
+    public Step<R> onForeignOwner(String owner, String currentRole) {
         return nextStep(new BranchEvidence.Foreign(owner, currentRole), "");
     }
 
     /** Continues with the kind of the visible fence row, or null if there is none. */
-    public Step onFenceLookup(@Nullable FenceKind kind) {
+    public Step<R> onFenceLookup(@Nullable FenceKind kind) {
         return nextStep(kind == null ? new Absent() : new Fenced(kind), "");
     }
 
-    private Step nextStep(BranchEvidence evidence, String gid) {
-        BranchAction action = BranchStateMachine.next(order, evidence);
+    private Step<R> nextStep(BranchEvidence evidence, String gid) {
+        BranchAction<R> action = BranchStateMachine.next(type, evidence);
         if (withdrawn && action instanceof BranchAction.RollBackPrepared) {
-            return new Step.Done(BranchAction.Result.abort(AbortResult.DONE, "another execution has it"));
+            return new Step.Done<>(new BranchAction.Result<>(type.success(), "another execution has it"));
         }
-        if (action instanceof BranchAction.Result result) {
-            return new Step.Done(result);
+        if (action instanceof BranchAction.Result<R> result) {
+            return new Step.Done<>(result);
         }
-        if (action instanceof BranchAction.Retry retry) {
-            return new Step.Busy(retry.detail());
+        if (action instanceof BranchAction.Retry<R> retry) {
+            return new Step.Busy<>(retry.detail());
         }
         if (action instanceof BranchAction.CommitPrepared
                 || action instanceof BranchAction.RollBackPrepared
                 || action instanceof BranchAction.WriteTombstone) {
-            return new Step.Perform(action, gid);
+            return new Step.Perform<>(action, gid);
         }
         throw new IllegalStateException("no such move: " + action);
     }
 
     /** Continues with the result of the action. */
-    public Step onPerformed(Effect effect) {
+    public Step<R> onPerformed(Effect effect) {
         if (withdrawal && effect != Effect.BUSY) {
             withdrawn = true;
         }
         if (lookupSkipped) {
             lookupSkipped = false;
             return effect == Effect.DONE
-                    ? new Step.Done(BranchAction.Result.commit(CommitResult.DONE, null))
+                    ? new Step.Done<>(new BranchAction.Result<>(type.success(), null))
                     : readEvidence();
         }
-        return effect == Effect.BUSY ? BUSY : readEvidence();
+        return effect == Effect.BUSY ? new Step.Busy<>(STILL_ACTIVE) : readEvidence();
     }
 }

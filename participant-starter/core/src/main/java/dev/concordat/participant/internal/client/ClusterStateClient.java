@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Queries whether a cluster decides new transactions. */
-final class ClusterStateClient {
+public final class ClusterStateClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStateClient.class);
     private static final int OK = 200;
@@ -23,7 +23,8 @@ final class ClusterStateClient {
         this.transport = transport;
     }
 
-    Optional<ClusterState> state(Duration budget) {
+    /** Returns the cluster's id and whether it decides new transactions; empty if no node gave a usable response. */
+    public Optional<ClusterState> state(Duration budget) {
         if (!(transport.send("GET", "/v1/cluster", null, budget) instanceof RequestResult.Responded response)
                 || response.status() != OK) {
             return Optional.empty();

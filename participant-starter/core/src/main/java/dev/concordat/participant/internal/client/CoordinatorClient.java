@@ -3,21 +3,18 @@ package dev.concordat.participant.internal.client;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Inquiry;
-import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.OutcomesResponse;
-import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import io.micrometer.observation.ObservationRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The client of the coordinators' REST API (docs/contract.md, section 2) for participants and initiators. Thread-safe.
- * It delegates each kind of request to a client of its own; they share one transport.
+ * It requests and queries decisions. Every other part of the API has a client of its own; they share one transport.
  */
 public final class CoordinatorClient {
 
@@ -116,21 +113,6 @@ public final class CoordinatorClient {
         return outcomes.outcomes(inquiries, budget);
     }
 
-    /**
-     * Registers an instance or renews its lease.
-     *
-     * @param cluster the id of the cluster whose decisions this participant accepts
-     */
-    public LeaseReply renew(
-            String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
-        return leases.renew(cluster, participant, instance, lease, budget);
-    }
-
-    /** Returns the cluster's id and whether it decides new transactions; empty if no node gave a usable response. */
-    public Optional<ClusterState> state(Duration budget) {
-        return clusterState.state(budget);
-    }
-
     /** Returns the base URLs of the nodes that are currently known. */
     public List<URI> urls() {
         return transport.urls();
@@ -151,25 +133,23 @@ public final class CoordinatorClient {
         return new PollClient(transport);
     }
 
-    /** Returns the URLs of a participant's running instances by name; empty if no coordinator responds. */
-    public Map<String, String> instances(ParticipantName participant, Duration budget) {
-        return participants.instances(participant, budget);
-    }
-
-    /**
-     * Returns the outstanding work of a participant; empty if no coordinator responds, or none knows the participant.
-     */
-    public Optional<ParticipantBacklog> backlog(ParticipantName participant, Duration budget) {
-        return participants.backlog(participant, budget);
-    }
-
-    /** Deregisters an instance. Makes at most one attempt per node, because the lease expires anyway. */
-    public void deregister(ParticipantName participant, String instance, Duration budget) {
-        leases.deregister(participant, instance, budget);
-    }
-
     /** Returns the client for consistent reads. */
     public CutClient cuts() {
         return cuts;
+    }
+
+    /** Returns the client for leases. */
+    public LeaseClient leases() {
+        return leases;
+    }
+
+    /** Returns the client for the list of participants. */
+    public ParticipantDirectory participants() {
+        return participants;
+    }
+
+    /** Returns the client for the cluster's state. */
+    public ClusterStateClient clusterState() {
+        return clusterState;
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registers and deregisters a participant's instances. */
-final class LeaseClient {
+public final class LeaseClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
     private static final int OK = 200;
@@ -28,7 +28,12 @@ final class LeaseClient {
         this.transport = transport;
     }
 
-    LeaseReply renew(
+    /**
+     * Registers an instance or renews its lease.
+     *
+     * @param cluster the id of the cluster whose decisions this participant accepts
+     */
+    public LeaseReply renew(
             String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
         RequestResult reply = transport.send("PUT", path(participant, instance), json.write(lease), budget);
         if (!(reply instanceof RequestResult.Responded response)) {
@@ -86,7 +91,8 @@ final class LeaseClient {
         }
     }
 
-    void deregister(ParticipantName participant, String instance, Duration budget) {
+    /** Deregisters an instance. Makes at most one attempt per node, because the lease expires anyway. */
+    public void deregister(ParticipantName participant, String instance, Duration budget) {
         transport.send("DELETE", path(participant, instance), null, budget);
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Queries the coordinators' list of participants. */
-final class ParticipantDirectory {
+public final class ParticipantDirectory {
 
     private static final int OK = 200;
 
@@ -19,13 +19,17 @@ final class ParticipantDirectory {
         this.transport = transport;
     }
 
-    Map<String, String> instances(ParticipantName participant, Duration budget) {
+    /** Returns the URLs of a participant's running instances by name; empty if no coordinator responds. */
+    public Map<String, String> instances(ParticipantName participant, Duration budget) {
         return findParticipant(participant, budget)
                 .map(ParticipantDirectory::instances)
                 .orElseGet(Map::of);
     }
 
-    Optional<ParticipantBacklog> backlog(ParticipantName participant, Duration budget) {
+    /**
+     * Returns the outstanding work of a participant; empty if no coordinator responds, or none knows the participant.
+     */
+    public Optional<ParticipantBacklog> backlog(ParticipantName participant, Duration budget) {
         return findParticipant(participant, budget)
                 .map(entry -> new ParticipantBacklog(
                         entry.path("inDoubt").asInt(0), instances(entry).keySet()));

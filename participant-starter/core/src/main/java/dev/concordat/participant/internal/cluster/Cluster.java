@@ -101,7 +101,7 @@ public final class Cluster {
     /** Requests the cluster's state. Blocks, and is called by one thread at a time. */
     void check() {
         Status previous = status;
-        ClusterState state = client().state(CHECK_BUDGET).orElse(null);
+        ClusterState state = client().clusterState().state(CHECK_BUDGET).orElse(null);
         if (state == null) {
             status = previous == Status.AVAILABLE ? Status.UNAVAILABLE : previous;
         } else if (state.id() == null && !isDefault) {

@@ -11,23 +11,19 @@ import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of the global transaction that a thread works in. It holds the branch registry, the tasks that were
- * propagated to other threads, and the deadline on this machine's monotonic clock.
+ * The context of the global transaction that a thread works in: its id, its settings and its deadline on this machine's
+ * monotonic clock. It holds the objects that track the branches, tasks, enlistments and locks.
  */
 public final class BranchScope {
 
     /** The key of the scope in Reactor's context. */
     public static final String CONTEXT_KEY = "dev.concordat.global-transaction";
-
-    private static final int MAX_LISTED_TASKS = 5;
 
     /** The id of a read-only scope, whose caller does not disclose the real one. */
     private static final TransactionId UNDISCLOSED = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
@@ -41,13 +37,12 @@ public final class BranchScope {
     private final OwningCluster cluster;
     private final BranchClusterCheck clusterCheck;
     private final HeldEnlistments enlistments = new HeldEnlistments();
-    private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
-    private final OpenTasks tasks = new OpenTasks();
+    private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
+    private final OpenTasks tasks;
+    private final ScopeLocks locks = new ScopeLocks(this);
     private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
     private volatile @Nullable OnePhaseCommit onePhase;
     private volatile boolean hasRead;
-    private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
-    private volatile boolean lockedByCaller;
     private volatile @Nullable SagaContext saga;
     private volatile @Nullable SnapshotHeader snapshot;
 
@@ -93,6 +88,7 @@ public final class BranchScope {
         this.nanos = nanos;
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
         this.prepareMode = prepareMode;
+        this.tasks = new OpenTasks(registry, this::nanosToDeadline);
         registry.setOpenListener(ContextSnapshot::markCurrentTaskParticipating);
     }
 
@@ -124,19 +120,6 @@ public final class BranchScope {
         return Optional.ofNullable(ThreadBinding.currentScope());
     }
 
-    /**
-     * Returns the scope in which this unbound thread was started, as long as that scope is open. The thread's writes
-     * and calls would silently run outside that transaction. This check is cheap.
-     */
-    public static Optional<BranchScope> strayThreadOrigin() {
-        if (ThreadBinding.currentScope() != null) {
-            return Optional.empty();
-        }
-        WeakReference<BranchScope> origin = ThreadBinding.origin();
-        BranchScope scope = origin == null ? null : origin.get();
-        return scope == null || scope.registry.isSealed() ? Optional.empty() : Optional.of(scope);
-    }
-
     /** Whether this scope was created by {@link #readOnly}. */
     public boolean isReadOnly() {
         return readOnly;
@@ -150,15 +133,6 @@ public final class BranchScope {
     /** Whether a local transaction or a call has run in this scope. */
     public boolean wasUsed() {
         return hasRead || !registry.isEmpty();
-    }
-
-    /** Explains to the operator of the called service why a read-only scope rejected a write. */
-    public static String explainRejection(String description) {
-        return "this call is read-only, but " + description
-                + ". It was made during a global transaction by a service that"
-                + " does not list the called host. At that service, add the host to concordat.propagation.hosts. Adding"
-                + " it to concordat.propagation.excluded-hosts instead gives up atomicity: its writes stay when the"
-                + " transaction aborts";
     }
 
     /** Returns the transaction id. */
@@ -188,7 +162,11 @@ public final class BranchScope {
 
     /** Returns the time until the deadline, never negative. */
     public Duration timeLeft() {
-        return Duration.ofNanos(Math.max(0, deadline - nanos.getAsLong()));
+        return Duration.ofNanos(Math.max(0, nanosToDeadline()));
+    }
+
+    private long nanosToDeadline() {
+        return deadline - nanos.getAsLong();
     }
 
     /** Makes this the scope of a saga, before any work runs in it. */
@@ -199,26 +177,6 @@ public final class BranchScope {
     /** Returns the saga; empty for any other transaction. */
     public Optional<SagaContext> saga() {
         return Optional.ofNullable(saga);
-    }
-
-    /** Sets where this scope acquires locks. */
-    public void useLocks(TransactionLocks source) {
-        locks = source;
-    }
-
-    void acquireLocks(List<String> names, @Nullable Duration maxWait) {
-        locks.acquire(this, names, maxWait);
-        registry.markLocked();
-    }
-
-    /** Records that the transaction held a lock when this call began. */
-    public void markLockedByCaller() {
-        lockedByCaller = true;
-    }
-
-    /** Whether the transaction has acquired a lock: in this scope, in a call that has returned to it, or before its own call. */
-    public boolean hasLocked() {
-        return lockedByCaller || registry.hasLocked();
     }
 
     /** Lets this initiator's transaction commit in one phase if it qualifies. */
@@ -236,24 +194,6 @@ public final class BranchScope {
         return prepareMode;
     }
 
-    /** Records that this scope is enlisted in a held local transaction, until {@link #endEnlistments}. */
-    public void addEnlistment(HeldEnlistment enlistment) {
-        enlistments.add(enlistment);
-    }
-
-    /**
-     * Ends all enlistments in held local transactions, prepares those transactions and returns their votes. For use by
-     * the initiator.
-     */
-    public List<HeldEnlistment.VoteResult> prepareEnlistments() {
-        return enlistments.prepareAll();
-    }
-
-    /** Ends all enlistments in held local transactions, in reverse order. */
-    public void endEnlistments(HeldEnlistment.Outcome outcome) {
-        enlistments.endAll(outcome);
-    }
-
     /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
         return ThreadBinding.push(this, weakReference, null);
@@ -268,52 +208,29 @@ public final class BranchScope {
         return weakReference;
     }
 
-    OpenTasks tasks() {
+    /** Returns the tasks on other threads that this scope was propagated to. */
+    public OpenTasks tasks() {
         return tasks;
     }
 
-    /** Returns whether this scope was ever propagated to a task on another thread. */
-    public boolean wasPropagated() {
-        return tasks.wasUsed();
+    /** Returns this scope's enlistments in held local transactions. */
+    public HeldEnlistments enlistments() {
+        return enlistments;
     }
 
-    /**
-     * Waits until the deadline for the tasks that this scope was propagated to, and accepts no further tasks. An
-     * unfinished task could still write, so it makes the transaction rollback-only. Call this with the thread unbound,
-     * before the branch registry is sealed.
-     */
-    public void awaitTasks() {
-        List<ContextSnapshot> unfinished = tasks.await(() -> deadline - nanos.getAsLong());
-        if (!unfinished.isEmpty()) {
-            String descriptions = unfinished.stream()
-                    .limit(MAX_LISTED_TASKS)
-                    .map(ContextSnapshot::describe)
-                    .collect(Collectors.joining(", "));
-            registry.setRollbackOnly(
-                    "unfinished-work",
-                    "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
-                            + " in total): " + descriptions
-                            + ". Wait for them before the method returns, raise the transaction's timeout, or"
-                            + " give up atomicity for that work with GlobalTransactionContext.outside(...)");
-        }
+    /** Returns this scope's transaction locks. */
+    public ScopeLocks locks() {
+        return locks;
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */
-    public void setHint(String text) {
-        hint.set(text);
+    public void setFailureHint(String text) {
+        failureHint.set(text);
     }
 
     /** Returns the most recent hint. */
-    public Optional<String> hint() {
-        return Optional.ofNullable(hint.get());
-    }
-
-    /**
-     * Binds the given scope, or none, for a library that sets and restores contexts in pairs, such as Micrometer's
-     * context propagation. The thread's work in between is tracked as a propagated task.
-     */
-    public static void adopt(@Nullable BranchScope scope) {
-        ThreadBinding.adopt(scope);
+    public Optional<String> failureHint() {
+        return Optional.ofNullable(failureHint.get());
     }
 
     /** One entry in a thread's stack of bound scopes. Close it on the thread that created it. */

@@ -7,15 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One scope's enlistments in held local transactions, which end in reverse order. Thread-safe. */
-final class HeldEnlistments {
+public final class HeldEnlistments {
 
     private final Deque<HeldEnlistment> enlistments = new ArrayDeque<>();
 
-    synchronized void add(HeldEnlistment enlistment) {
+    /** Records that the scope is enlisted in a held local transaction. */
+    public synchronized void add(HeldEnlistment enlistment) {
         enlistments.addLast(enlistment);
     }
 
-    List<HeldEnlistment.VoteResult> prepareAll() {
+    /** Ends all enlistments, prepares their transactions and returns the votes. For use by the initiator. */
+    public List<HeldEnlistment.VoteResult> prepareAll() {
         List<HeldEnlistment.VoteResult> votes = new ArrayList<>();
         for (HeldEnlistment last = pollLast(); last != null; last = pollLast()) {
             votes.add(last.vote());
@@ -23,7 +25,8 @@ final class HeldEnlistments {
         return votes;
     }
 
-    void endAll(HeldEnlistment.Outcome result) {
+    /** Ends all enlistments without preparing their transactions. */
+    public void endAll(HeldEnlistment.Outcome result) {
         for (HeldEnlistment last = pollLast(); last != null; last = pollLast()) {
             last.end(result);
         }

@@ -151,8 +151,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
         private void onCommit() {
             lastWrites.forEach(write -> write.onCompleted(true));
-            if (scope != null && !independent && scope.branches().hasMissingWork()) {
-                scope.branches().recordLocalCommit(LocalWorkResolver.current());
+            if (scope != null && !independent && scope.branches().local().hasMissingWork()) {
+                scope.branches().local().recordCommit(LocalWorkResolver.current());
             }
         }
 
@@ -167,7 +167,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
                     && !independent
                     && (manager.defersStatements || scope.branches().workCount() > initialWorkCount)
                     && manager.participates.getAsBoolean()) {
-                scope.branches().recordRollback(LocalWorkResolver.current());
+                scope.branches().local().recordRollback(LocalWorkResolver.current());
             }
         }
     }

@@ -63,7 +63,7 @@ public final class OnePhaseCommit {
     /** Whether no work can follow the local commit that the current thread is executing. */
     public boolean isLastWork(BranchScope scope) {
         return isCompletingLastTransaction()
-                && !scope.wasPropagated()
+                && !scope.tasks().wasAnySubmitted()
                 && !SynchronizationClassifier.anyMayWorkAfterCommit();
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.branch.BranchRegistry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,18 +8,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Tracks the tasks of one scope that are queued or running on other threads. Thread-safe. */
-final class OpenTasks {
+public final class OpenTasks {
 
     /** The polling interval for tasks that are canceled before they start, which send no signal. */
     private static final long CANCEL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private static final int MAX_LISTED_TASKS = 5;
+
+    private final BranchRegistry registry;
+    private final LongSupplier nanosToDeadline;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Set<ContextSnapshot> open = new LinkedHashSet<>();
     private boolean closed;
     private boolean used;
+
+    OpenTasks(BranchRegistry registry, LongSupplier nanosToDeadline) {
+        this.registry = registry;
+        this.nanosToDeadline = nanosToDeadline;
+    }
 
     /** Tracks a task, unless the scope has stopped waiting for tasks. */
     boolean add(ContextSnapshot task) {
@@ -32,7 +43,7 @@ final class OpenTasks {
     }
 
     /** Returns whether any task was ever submitted. */
-    boolean wasUsed() {
+    public boolean wasAnySubmitted() {
         lock.lock();
         try {
             return used;
@@ -59,6 +70,27 @@ final class OpenTasks {
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * Waits until the deadline for the tasks that the scope was propagated to, and accepts no further tasks. An
+     * unfinished task could still write, so it makes the transaction rollback-only. Call this with the thread unbound,
+     * before the branch registry is sealed.
+     */
+    public void awaitAll() {
+        List<ContextSnapshot> unfinished = await(nanosToDeadline);
+        if (!unfinished.isEmpty()) {
+            String descriptions = unfinished.stream()
+                    .limit(MAX_LISTED_TASKS)
+                    .map(ContextSnapshot::describe)
+                    .collect(Collectors.joining(", "));
+            registry.setRollbackOnly(
+                    "unfinished-work",
+                    "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
+                            + " in total): " + descriptions
+                            + ". Wait for them before the method returns, raise the transaction's timeout, or"
+                            + " give up atomicity for that work with GlobalTransactionContext.outside(...)");
         }
     }
 

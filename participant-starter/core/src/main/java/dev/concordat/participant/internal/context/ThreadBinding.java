@@ -1,10 +1,11 @@
 package dev.concordat.participant.internal.context;
 
 import java.lang.ref.WeakReference;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One entry in a thread's stack of bound scopes. */
-final class ThreadBinding implements BranchScope.Binding {
+public final class ThreadBinding implements BranchScope.Binding {
 
     private static final ThreadLocal<@Nullable ThreadBinding> CURRENT = new ThreadLocal<>();
 
@@ -19,7 +20,7 @@ final class ThreadBinding implements BranchScope.Binding {
     private final @Nullable ThreadBinding previous;
     private final @Nullable WeakReference<BranchScope> previousOrigin;
     private final @Nullable ContextSnapshot snapshot;
-    private boolean adopted;
+    private boolean boundByLibrary;
 
     private ThreadBinding(
             @Nullable BranchScope scope,
@@ -51,6 +52,19 @@ final class ThreadBinding implements BranchScope.Binding {
         return STARTED_IN.get();
     }
 
+    /**
+     * Returns the scope in which this unbound thread was started, as long as that scope is open. The thread's writes
+     * and calls would silently run outside that transaction. This check is cheap.
+     */
+    public static Optional<BranchScope> strayThreadOrigin() {
+        if (currentScope() != null) {
+            return Optional.empty();
+        }
+        WeakReference<BranchScope> origin = origin();
+        BranchScope scope = origin == null ? null : origin.get();
+        return scope == null || scope.branches().isSealed() ? Optional.empty() : Optional.of(scope);
+    }
+
     static ThreadBinding push(
             @Nullable BranchScope scope,
             @Nullable WeakReference<BranchScope> origin,
@@ -72,13 +86,17 @@ final class ThreadBinding implements BranchScope.Binding {
         return binding;
     }
 
-    static void adopt(@Nullable BranchScope target) {
+    /**
+     * Binds the given scope, or none, for a library that sets and restores contexts in pairs, such as Micrometer's
+     * context propagation. The thread's work in between is tracked as a propagated task.
+     */
+    public static void switchTo(@Nullable BranchScope target) {
         ThreadBinding current = CURRENT.get();
         if (currentScope() == target) {
             return;
         }
         if (current != null
-                && current.adopted
+                && current.boundByLibrary
                 && target == (current.previous == null ? null : current.previous.scope)) {
             current.close();
             return;
@@ -91,7 +109,7 @@ final class ThreadBinding implements BranchScope.Binding {
             snapshot.start();
             binding = push(target, target.weakReference(), snapshot);
         }
-        binding.adopted = true;
+        binding.boundByLibrary = true;
     }
 
     private static void set(@Nullable ThreadBinding binding, @Nullable WeakReference<BranchScope> origin) {

@@ -20,7 +20,7 @@ public record WriteGuard<E extends RuntimeException>(
 
     /** Rejects work on a stray thread, and marks the transaction rollback-only: its own thread may never see the exception. */
     public void rejectStrayThread() {
-        BranchScope.strayThreadOrigin().ifPresent(scope -> {
+        ThreadBinding.strayThreadOrigin().ifPresent(scope -> {
             String thread = Thread.currentThread().getName();
             if (scope.isReadOnly()) {
                 throw rejectWrite(scope, "thread '" + thread + "' tried to write", null);
@@ -46,7 +46,7 @@ public record WriteGuard<E extends RuntimeException>(
             return readOnlyWrite.create(scope.transaction(), detail, cause);
         }
         scope.branches().setGlobalRollbackOnly(new AbortCause(AbortHeader.UNLISTED_HOST, description));
-        return readOnlyWrite.create(scope.transaction(), BranchScope.explainRejection(description), cause);
+        return readOnlyWrite.create(scope.transaction(), explainRejection(description), cause);
     }
 
     /** Acquires transaction locks, all or none; {@code maxWait} is null for the default. */
@@ -57,6 +57,15 @@ public record WriteGuard<E extends RuntimeException>(
         if (scope.isReadOnly()) {
             throw rejectWrite(scope, "it requested the lock " + names, null);
         }
-        scope.acquireLocks(names, maxWait);
+        scope.locks().acquire(names, maxWait);
+    }
+
+    /** Explains to the operator of the called service why a read-only scope rejected a write. */
+    public static String explainRejection(String description) {
+        return "this call is read-only, but " + description
+                + ". It was made during a global transaction by a service that"
+                + " does not list the called host. At that service, add the host to concordat.propagation.hosts. Adding"
+                + " it to concordat.propagation.excluded-hosts instead gives up atomicity: its writes stay when the"
+                + " transaction aborts";
     }
 }

@@ -77,7 +77,8 @@ final class ClusterDelivery {
         this.poller =
                 new OrderPoller(polls, settings.participant(), settings.channel(), order -> execute(order, cluster));
         polls.onNewLeader(poller::reconnect);
-        Supplier<Optional<ParticipantBacklog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
+        Supplier<Optional<ParticipantBacklog>> backlog =
+                () -> coordinators.participants().backlog(settings.participant(), BUDGET);
         SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
         this.monitor = new CallbackMonitor(
                 () -> backlog.get().filter(reported -> reported.branches() > 0).isPresent(),

@@ -157,7 +157,7 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
     }
 
     private void finish() {
-        call.scope().awaitTasks();
+        call.scope().tasks().awaitAll();
         Result last = takeResult();
         Status status = context.isCancelled() ? Status.CANCELLED : last.status();
         Map<String, String> fields = new LinkedHashMap<>();

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.grpc;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
 import java.util.Optional;
@@ -31,7 +32,8 @@ public final class PlainCallListener<Q> extends SimpleForwardingServerCallListen
     }
 
     private static void run(Runnable callback) {
-        Optional<BranchScope.Binding> binding = BranchScope.strayThreadOrigin().map(origin -> BranchScope.bindNone());
+        Optional<BranchScope.Binding> binding =
+                ThreadBinding.strayThreadOrigin().map(origin -> BranchScope.bindNone());
         try {
             callback.run();
         } finally {

@@ -5,6 +5,7 @@ import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CommonPoolTasks;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.protocol.AbortHeader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ public final class SnapshotGuard {
 
     /** Returns the scope of this thread's consistent read, if any. Rejects a thread that was started in one without its context. */
     public static Optional<BranchScope> currentRead() {
-        BranchScope.strayThreadOrigin().ifPresent(SnapshotGuard::rejectStrayThread);
+        ThreadBinding.strayThreadOrigin().ifPresent(SnapshotGuard::rejectStrayThread);
         failSubmittersOfTask();
         return BranchScope.current().filter(scope -> scope.snapshot().isPresent());
     }

@@ -101,7 +101,10 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         }
         try {
             String text = result.get();
-            if (allowOnePhase && scope.saga().isEmpty() && !scope.wasUsed() && !scope.wasPropagated()) {
+            if (allowOnePhase
+                    && scope.saga().isEmpty()
+                    && !scope.wasUsed()
+                    && !scope.tasks().wasAnySubmitted()) {
                 onePhaseResult = text;
             } else if (!storeInBranchOrStep(text)) {
                 scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), CLAIM_LOST);

@@ -20,11 +20,11 @@ record KeySteps(KeyDatabase database) implements ParticipantResource {
 
     /** Enlists a step, and gives it its vote if {@code store} returns true. Otherwise the caller must abort the saga. */
     static boolean run(BranchScope scope, Predicate<BranchKey> store) {
-        BranchId step = scope.branches().openLocalIn(StepIds.tagOf(NAME));
+        BranchId step = scope.branches().local().openIn(StepIds.tagOf(NAME));
         scope.saga().orElseThrow().enlistStep(step);
         boolean stored = store.test(scope.key(step));
         if (stored) {
-            scope.branches().recordVote(step, Vote.PREPARED);
+            scope.branches().local().recordVote(step, Vote.PREPARED);
         }
         return stored;
     }

@@ -102,7 +102,7 @@ public final class IncomingCall {
             return false;
         }
         // Wait outside the lock, which the awaited tasks may need.
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         return hasVotesToLose();
     }
 
@@ -119,7 +119,7 @@ public final class IncomingCall {
      * known.
      */
     public BranchesHeader finish(boolean failed, int status, @Nullable String problem) {
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         return computeHeader(failed, status, problem);
     }
 
@@ -137,16 +137,19 @@ public final class IncomingCall {
         BranchRegistry registry = scope.branches();
         refuseUntrackedAsyncWork();
         if (problem != null) {
-            registry.recordProblem(problem);
+            registry.local().recordProblem(problem);
         }
         registry.seal();
-        scope.endEnlistments(
-                registry.rollbackCause().isPresent() ? HeldEnlistment.Outcome.ABORTED : HeldEnlistment.Outcome.KEPT);
+        scope.enlistments()
+                .endAll(
+                        registry.rollbackCause().isPresent()
+                                ? HeldEnlistment.Outcome.ABORTED
+                                : HeldEnlistment.Outcome.KEPT);
         return registry.sealAndReport();
     }
 
     private void refuseUntrackedAsyncWork() {
-        if (!async || contextPropagated || scope.wasPropagated() || scope.wasUsed()) {
+        if (!async || contextPropagated || scope.tasks().wasAnySubmitted() || scope.wasUsed()) {
             return;
         }
         if (scope.isReadOnly()) {
@@ -170,9 +173,9 @@ public final class IncomingCall {
     private BranchesHeader finishFailure() {
         BranchRegistry registry = scope.branches();
         registry.seal();
-        scope.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
         // A step waits for its turn, because later steps may have run in other services.
-        List<BranchId> prepared = registry.preparedBranches().stream()
+        List<BranchId> prepared = registry.local().prepared().stream()
                 .filter(branch -> !StepIds.isStep(branch))
                 .toList();
         if (prepared.isEmpty()) {

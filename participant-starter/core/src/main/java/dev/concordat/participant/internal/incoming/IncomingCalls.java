@@ -88,12 +88,12 @@ public record IncomingCalls(
         BranchRegistry registry = BranchRegistry.ofCall(header.branch(), participant);
         BranchScope scope = new BranchScope(
                 header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
-        scope.useLocks(locks);
+        scope.locks().setProvider(locks);
         if (header.saga()) {
             sagas.accept(scope);
         }
         if (header.locked()) {
-            scope.markLockedByCaller();
+            scope.locks().markHeldByCaller();
         }
         String refusal = refusals.apply(scope);
         if (refusal != null) {

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.incoming;
 
-import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.WriteGuard;
 import java.nio.charset.StandardCharsets;
 
 /** An RFC 9457 problem response. Its texts come from the starter, so only quotes and backslashes need escaping. */
@@ -28,7 +28,7 @@ public record Problem(int status, String slug, String title, String detail) {
                 CONFLICT,
                 "branch-refused",
                 "Refused",
-                BranchScope.explainRejection(cause).replaceAll("[^\\x20-\\x7e]", " "));
+                WriteGuard.explainRejection(cause).replaceAll("[^\\x20-\\x7e]", " "));
     }
 
     /** Returns the problem of a call that fails its consistent read. */

@@ -182,7 +182,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private <T extends @Nullable Object, E extends Throwable> T runNew(
             BranchScope begun, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         BranchScope scope = initiator.beforeWork(begun, options);
-        scope.useLocks(locks);
+        scope.locks().setProvider(locks);
         onePhase.onBegin(scope, options);
         try {
             return run(scope, options, callback);

@@ -124,13 +124,14 @@ final class Initiator {
 
     /** Like {@link #complete(BranchScope)}; {@code awaitCompletion} overrides the configured wait for the databases. */
     void complete(BranchScope scope, @Nullable Duration awaitCompletion) {
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         if (scope.timeLeft().isZero()) {
             scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
         }
         if (scope.branches().rollbackCause().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
-            scope.prepareEnlistments().forEach(result -> scope.branches()
+            scope.enlistments().prepareAll().forEach(result -> scope.branches()
+                    .local()
                     .recordHeldVote(result.branch(), result.vote(), result.detail()));
         }
         Optional<OnePhaseCommit.Result> onePhaseResult = OnePhaseCommits.resultOf(scope);
@@ -139,10 +140,11 @@ final class Initiator {
             return;
         }
         CompletionIntent intent = scope.branches().sealForCompletion();
-        scope.endEnlistments(
-                intent instanceof CompletionIntent.Abort
-                        ? HeldEnlistment.Outcome.ABORTED
-                        : HeldEnlistment.Outcome.KEPT);
+        scope.enlistments()
+                .endAll(
+                        intent instanceof CompletionIntent.Abort
+                                ? HeldEnlistment.Outcome.ABORTED
+                                : HeldEnlistment.Outcome.KEPT);
         LeftOutLog.write(scope, intent);
         abortWrongClusterBranches(scope);
         execute(
@@ -153,7 +155,7 @@ final class Initiator {
 
     private CompletionPlan.Step firstStep(BranchScope scope, CompletionIntent intent) {
         if (scope.saga().isEmpty()) {
-            return scope.hasLocked() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent);
+            return scope.locks().isAnyHeld() ? CompletionPlan.ofLockHolder(intent) : CompletionPlan.of(intent);
         }
         CompletionPlan.Step step = CompletionPlan.ofSaga(intent);
         return step instanceof CompletionPlan.Step.Commit commit
@@ -176,7 +178,7 @@ final class Initiator {
                 .setRollbackOnly(
                         AbortReason.REQUESTED.wireName(),
                         "the initiator's work failed: " + cause.getClass().getName());
-        scope.endEnlistments(HeldEnlistment.Outcome.ABORTED);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
         CompletionIntent intent = scope.branches().sealForCompletion();
         abortWrongClusterBranches(scope);
         if (CompletionPlan.of(intent) instanceof CompletionPlan.Step.Abort abort) {
@@ -195,14 +197,16 @@ final class Initiator {
         if (scope.branches().rollbackCause().isEmpty()) {
             return;
         }
-        scope.clusterCheck().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)
-                .filter(Cluster::isConfirmed)
-                .ifPresent(cluster -> queueAbort(
-                        cluster,
-                        scope,
-                        BranchClusterCheck.WRONG_CLUSTER + ": the transaction belongs to cluster "
-                                + scope.cluster().id(),
-                        branches)));
+        scope.clusterCheck()
+                .wrongClusterBranches(clusters.defaultCluster().id())
+                .forEach((id, branches) -> clusters.find(id)
+                        .filter(Cluster::isConfirmed)
+                        .ifPresent(cluster -> queueAbort(
+                                cluster,
+                                scope,
+                                BranchClusterCheck.WRONG_CLUSTER + ": the transaction belongs to cluster "
+                                        + scope.cluster().id(),
+                                branches)));
     }
 
     private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {

@@ -18,7 +18,7 @@ final class SelfConflictHint {
      * concurrent update.
      */
     static void explain(BranchScope scope, Throwable failure) {
-        Optional<String> hint = scope.hint();
+        Optional<String> hint = scope.failureHint();
         if (hint.isEmpty() || failure instanceof BranchRefusedException) {
             return;
         }

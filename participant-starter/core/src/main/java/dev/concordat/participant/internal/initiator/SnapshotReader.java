@@ -136,7 +136,7 @@ public final class SnapshotReader {
             finish(scope, thrown);
             throw thrown;
         }
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         finish(scope, null);
         return result;
     }

@@ -185,9 +185,9 @@ public final class Lease {
 
     /** Returns the first failure, or else the reply for the last name. */
     private LeaseReply send(LeaseRequest request) {
-        LeaseReply reply = coordinators.renew(cluster, participant, names.get(0), request, REQUEST_TIMEOUT);
+        LeaseReply reply = coordinators.leases().renew(cluster, participant, names.get(0), request, REQUEST_TIMEOUT);
         for (int i = 1; i < names.size() && reply.problem() == null; i++) {
-            reply = coordinators.renew(cluster, participant, names.get(i), request, REQUEST_TIMEOUT);
+            reply = coordinators.leases().renew(cluster, participant, names.get(i), request, REQUEST_TIMEOUT);
         }
         return reply;
     }
@@ -196,7 +196,7 @@ public final class Lease {
         if (registered) {
             registered = false;
             Duration timeout = status.isRegistered() ? REQUEST_TIMEOUT : MIN_RENEWAL_INTERVAL.multipliedBy(3);
-            names.forEach(name -> coordinators.deregister(participant, name, timeout));
+            names.forEach(name -> coordinators.leases().deregister(participant, name, timeout));
         }
     }
 

@@ -8,30 +8,37 @@ import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
 import java.util.List;
 
-/** Executes orders through an application's own bean of the deprecated interface. */
+/** Executes orders through an application's own bean of the deprecated interface. A result of the wrong type throws, which implies no outcome. */
 @SuppressWarnings("deprecation")
 public record BranchResourceAdapter(BranchResource target) implements DefaultResource {
 
     @Override
     public VoteOutcome vote(BranchKey branch) {
-        return result(target.carryOut(Order.PREPARE, branch)).asVote();
+        BranchAnswer response = target.carryOut(Order.PREPARE, branch);
+        return new VoteOutcome((Vote) response.result(), response.detail());
     }
 
     @Override
     public CommitOutcome commit(BranchKey branch) {
-        return result(target.carryOut(Order.COMMIT, branch)).asCommit();
+        BranchAnswer response = target.carryOut(Order.COMMIT, branch);
+        return new CommitOutcome((CommitResult) response.result(), response.detail());
     }
 
     @Override
     public RollbackOutcome rollback(BranchKey branch) {
-        return result(target.carryOut(Order.ABORT, branch)).asRollback();
+        BranchAnswer response = target.carryOut(Order.ABORT, branch);
+        return new RollbackOutcome((AbortResult) response.result(), response.detail());
     }
 
     @Override
     public RollbackOutcome withdraw(BranchKey branch) {
-        return result(target.withdraw(branch)).asRollback();
+        BranchAnswer response = target.withdraw(branch);
+        return new RollbackOutcome((AbortResult) response.result(), response.detail());
     }
 
     @Override
@@ -49,9 +56,5 @@ public record BranchResourceAdapter(BranchResource target) implements DefaultRes
         return target.inDoubt().stream()
                 .map(found -> new PreparedBranch(found.branch(), found.age(), found.timeout()))
                 .toList();
-    }
-
-    private static OrderResult result(BranchAnswer response) {
-        return new OrderResult(response.result(), response.detail());
     }
 }

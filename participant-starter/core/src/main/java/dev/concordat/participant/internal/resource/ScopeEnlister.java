@@ -52,8 +52,8 @@ public final class ScopeEnlister implements Enlister {
         try {
             admit(scope, resource);
         } catch (BranchRefusedException refused) {
-            scope.branches().recordRefusal();
-            scope.branches().recordRollback(LocalWorkResolver.of(operation));
+            scope.branches().local().recordRefusedEnlistment();
+            scope.branches().local().recordRollback(LocalWorkResolver.of(operation));
             throw refused;
         }
         BranchId branch = open(scope, resource.name(), operation);
@@ -67,13 +67,13 @@ public final class ScopeEnlister implements Enlister {
     private static BranchId open(BranchScope scope, String resource, String operation) {
         SagaContext saga = scope.saga().orElse(null);
         if (saga == null || !StepIds.isStepResource(resource)) {
-            return scope.branches().openLocalIn(ResourceTag.of(resource));
+            return scope.branches().local().openIn(ResourceTag.of(resource));
         }
-        BranchId step = scope.branches().openLocalIn(StepIds.tagOf(resource));
+        BranchId step = scope.branches().local().openIn(StepIds.tagOf(resource));
         try {
             saga.enlistStep(step);
         } catch (RuntimeException e) {
-            scope.branches().recordRollback(step, LocalWorkResolver.of(operation));
+            scope.branches().local().recordRollback(step, LocalWorkResolver.of(operation));
             throw e;
         }
         return step;

@@ -50,27 +50,27 @@ final class ScopeEnlistment implements Enlistment {
     @Override
     public void prepared() {
         end();
-        scope.branches().recordVote(branch, Vote.PREPARED, work, "");
+        scope.branches().local().recordVote(branch, Vote.PREPARED, work, "");
         scope.saga().filter(saga -> !StepIds.isStep(branch)).ifPresent(saga -> saga.guard(branch));
     }
 
     @Override
     public void readOnly() {
         end();
-        scope.branches().recordVote(branch, Vote.READ_ONLY, work, "");
+        scope.branches().local().recordVote(branch, Vote.READ_ONLY, work, "");
     }
 
     @Override
     public void rolledBack() {
         end();
-        scope.branches().recordRollback(branch, work);
+        scope.branches().local().recordRollback(branch, work);
     }
 
     @Override
     public void close() {
         if (!ended) {
             end();
-            scope.branches().recordLocalFailure(branch, work);
+            scope.branches().local().recordFailure(branch, work);
         }
     }
 

@@ -110,7 +110,7 @@ final class TccTry {
 
     private void guardIfLocked() {
         // The coordinators know a step, so they keep the locks for it without a guard.
-        if (!guarded && scope.hasLocked() && scope.saga().isEmpty()) {
+        if (!guarded && scope.locks().isAnyHeld() && scope.saga().isEmpty()) {
             guards.enlist(enlistment.branch());
             guarded = true;
         }

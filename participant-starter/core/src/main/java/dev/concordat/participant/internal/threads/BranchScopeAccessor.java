@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +27,16 @@ public final class BranchScopeAccessor implements ThreadLocalAccessor<BranchScop
 
     @Override
     public void setValue(BranchScope value) {
-        BranchScope.adopt(value);
+        ThreadBinding.switchTo(value);
     }
 
     @Override
     public void setValue() {
-        BranchScope.adopt(null);
+        ThreadBinding.switchTo(null);
     }
 
     @Override
     public void restore(BranchScope previous) {
-        BranchScope.adopt(previous);
+        ThreadBinding.switchTo(previous);
     }
 }

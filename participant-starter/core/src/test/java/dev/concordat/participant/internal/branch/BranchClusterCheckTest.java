@@ -20,7 +20,7 @@ class BranchClusterCheckTest {
     private final BranchClusterCheck ofB = new BranchClusterCheck(new OwningCluster("b", false, true));
 
     private String relay(BranchClusterCheck echo, String votes) {
-        registry.recordResponse(registry.openCall(), echo.check(BranchesHeader.parse(votes), registry));
+        registry.calls().recordResponse(registry.calls().open(), echo.check(BranchesHeader.parse(votes), registry));
         return echo.addClusterIds(registry.sealAndReport()).format();
     }
 
@@ -51,7 +51,7 @@ class BranchClusterCheckTest {
     void misplacedBranchIsAbortedAtItsOwnClusterOnly() {
         relay(ofB, UNNAMED);
 
-        assertThat(ofB.misplaced("a"))
+        assertThat(ofB.wrongClusterBranches("a"))
                 .containsExactly(Map.entry("a", List.of(new BranchRequest("1.1", "ledger", null, null))));
         assertThat(registry.branchesToAbort()).isEmpty();
     }

@@ -43,29 +43,29 @@ class BranchRegistryRulesTest {
 
         @Test
         void cannotReportBranchesOfOtherCalls() {
-            BranchId call = registry.openCall();
+            BranchId call = registry.calls().open();
 
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> registry.recordErrorResponse(call, header("2", Vote.PREPARED)));
+                    .isThrownBy(() -> registry.calls().recordErrorResponse(call, header("2", Vote.PREPARED)));
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> registry.recordErrorResponse(call, header("11", Vote.PREPARED)));
-            assertThat(registry.isOpenCall(call)).isTrue();
+                    .isThrownBy(() -> registry.calls().recordErrorResponse(call, header("11", Vote.PREPARED)));
+            assertThat(registry.calls().isOpen(call)).isTrue();
         }
 
         @Test
         void endsExactlyOnce() {
-            BranchId call = registry.openCall();
-            registry.recordErrorResponse(call, new BranchesHeader(List.of()));
+            BranchId call = registry.calls().open();
+            registry.calls().recordErrorResponse(call, new BranchesHeader(List.of()));
 
-            assertThat(registry.isOpenCall(call)).isFalse();
+            assertThat(registry.calls().isOpen(call)).isFalse();
             assertThatIllegalStateException()
-                    .isThrownBy(() -> registry.recordErrorResponse(call, new BranchesHeader(List.of())));
+                    .isThrownBy(() -> registry.calls().recordErrorResponse(call, new BranchesHeader(List.of())));
             assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
 
         @Test
         void needsNoAbortIfItOnlyRead() {
-            registry.recordErrorResponse(registry.openCall(), header("1", Vote.READ_ONLY));
+            registry.calls().recordErrorResponse(registry.calls().open(), header("1", Vote.READ_ONLY));
 
             assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
@@ -76,18 +76,18 @@ class BranchRegistryRulesTest {
 
         @Test
         void openLocalTransactionIsNotAnOpenCall() {
-            BranchId local = registry.openLocal();
-            BranchId call = registry.openCall();
+            BranchId local = registry.local().open();
+            BranchId call = registry.calls().open();
 
-            assertThat(registry.isOpenCall(local)).isFalse();
-            assertThat(registry.isOpenCall(call)).isTrue();
-            assertThat(registry.isOpenCall(new BranchId("9"))).isFalse();
+            assertThat(registry.calls().isOpen(local)).isFalse();
+            assertThat(registry.calls().isOpen(call)).isTrue();
+            assertThat(registry.calls().isOpen(new BranchId("9"))).isFalse();
         }
 
         @Test
         void registryWithAnOpenCallIsNotEmpty() {
             assertThat(registry.isEmpty()).isTrue();
-            BranchId call = registry.openCall();
+            BranchId call = registry.calls().open();
             assertThat(registry.isEmpty()).isFalse();
             assertThat(call).hasToString("1");
         }
@@ -97,7 +97,7 @@ class BranchRegistryRulesTest {
             assertThat(registry.isSealed()).isFalse();
             registry.seal();
             assertThat(registry.isSealed()).isTrue();
-            registry.recordRollback(new BranchId("1"));
+            registry.local().recordRollback(new BranchId("1"));
             assertThat(registry.isEmpty()).isTrue();
         }
 
@@ -110,12 +110,12 @@ class BranchRegistryRulesTest {
 
         @Test
         void registryListsOnlyLocallyPreparedBranches() {
-            BranchId prepared = registry.openLocal();
-            registry.recordVote(prepared, Vote.PREPARED);
-            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
-            registry.recordResponse(registry.openCall(), header("3", Vote.PREPARED));
+            BranchId prepared = registry.local().open();
+            registry.local().recordVote(prepared, Vote.PREPARED);
+            registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
+            registry.calls().recordResponse(registry.calls().open(), header("3", Vote.PREPARED));
 
-            assertThat(registry.preparedBranches()).containsExactly(prepared);
+            assertThat(registry.local().prepared()).containsExactly(prepared);
         }
     }
 
@@ -129,9 +129,9 @@ class BranchRegistryRulesTest {
 
         @Test
         void isNotSentIfNothingMayBePrepared() {
-            registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
-            registry.recordRollback(registry.openLocal());
-            registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
+            registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
+            registry.local().recordRollback(registry.local().open());
+            registry.calls().recordResponse(registry.calls().open(), new BranchesHeader(List.of()));
 
             assertThat(abort(registry).requestRequired()).isFalse();
             assertThat(registry.branchesToAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
@@ -139,7 +139,7 @@ class BranchRegistryRulesTest {
 
         @Test
         void isSentAfterALostCallToAnUnknownParticipant() {
-            tolerant.recordLostCall(tolerant.openCall(), null, "no answer");
+            tolerant.calls().recordLost(tolerant.calls().open(), null, "no answer");
 
             assertThat(abort(tolerant))
                     .isEqualTo(new CompletionIntent.Abort(new AbortCause("why", "because"), List.of(), true));
@@ -147,14 +147,14 @@ class BranchRegistryRulesTest {
 
         @Test
         void isSentForAPreparedBranch() {
-            registry.recordResponse(registry.openCall(), PREPARED);
+            registry.calls().recordResponse(registry.calls().open(), PREPARED);
 
             assertThat(abort(registry).requestRequired()).isTrue();
         }
 
         @Test
         void isSentForAFailedCallThatHadPrepared() {
-            registry.recordErrorResponse(registry.openCall(), PREPARED);
+            registry.calls().recordErrorResponse(registry.calls().open(), PREPARED);
 
             assertThat(abort(registry))
                     .isEqualTo(new CompletionIntent.Abort(
@@ -163,7 +163,7 @@ class BranchRegistryRulesTest {
 
         @Test
         void listsARefusedBranchBecauseItMayBePrepared() {
-            registry.recordVote(registry.openLocal(), Vote.REFUSED);
+            registry.local().recordVote(registry.local().open(), Vote.REFUSED);
 
             assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.requestRequired()).isTrue();
@@ -173,7 +173,7 @@ class BranchRegistryRulesTest {
 
         @Test
         void listsAnOpenLocalTransaction() {
-            registry.openLocal();
+            registry.local().open();
 
             assertThat(abort(registry).branches()).containsExactly(named("1", "bank"));
         }
@@ -194,8 +194,8 @@ class BranchRegistryRulesTest {
 
         @Test
         void refusedAttemptStillNeedsAnAbort() {
-            registry.recordVote(registry.openLocal(), Vote.REFUSED, work, "full");
-            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
+            registry.local().recordVote(registry.local().open(), Vote.REFUSED, work, "full");
+            registry.local().recordVote(registry.local().open(), Vote.READ_ONLY, work, "");
 
             assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.NothingToCommit(List.of(named("1", "bank"))));
@@ -203,8 +203,8 @@ class BranchRegistryRulesTest {
 
         @Test
         void rolledBackAttemptLeavesNothing() {
-            registry.recordRollback(registry.openLocal(), work);
-            registry.recordVote(registry.openLocal(), Vote.READ_ONLY, work, "");
+            registry.local().recordRollback(registry.local().open(), work);
+            registry.local().recordVote(registry.local().open(), Vote.READ_ONLY, work, "");
 
             assertThat(registry.sealForCompletion()).isEqualTo(new CompletionIntent.NothingToCommit(List.of()));
         }
@@ -213,10 +213,10 @@ class BranchRegistryRulesTest {
     @Test
     void readOnlyBranchMayEndAfterTheRegistryIsSealed() {
         BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
-        BranchId read = registry.openLocal();
+        BranchId read = registry.local().open();
         registry.seal();
 
-        registry.recordReadOnlyClose(read);
+        registry.local().recordReadOnlyClose(read);
 
         assertThat(registry.rollbackCause().map(AbortCause::reason)).contains("still-open");
     }
@@ -227,12 +227,12 @@ class BranchRegistryRulesTest {
         @Test
         void failureReportListsOnlyPossiblyPreparedBranches() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.recordVote(call.openLocal(), Vote.READ_ONLY);
-            call.recordResponse(call.openCall(), header("4.1", Vote.READ_ONLY));
-            call.recordResponse(call.openCall(), header("4.2", Vote.PREPARED));
-            call.recordLostCall(call.openCall(), null, "no answer");
-            call.recordLostCall(call.openCall(), LEDGER, "no answer");
-            call.recordErrorResponse(call.openCall(), header("4.5", Vote.PREPARED));
+            call.local().recordVote(call.local().open(), Vote.READ_ONLY);
+            call.calls().recordResponse(call.calls().open(), header("4.1", Vote.READ_ONLY));
+            call.calls().recordResponse(call.calls().open(), header("4.2", Vote.PREPARED));
+            call.calls().recordLost(call.calls().open(), null, "no answer");
+            call.calls().recordLost(call.calls().open(), LEDGER, "no answer");
+            call.calls().recordErrorResponse(call.calls().open(), header("4.5", Vote.PREPARED));
 
             assertThat(call.sealAndReportFailure(List.of()).branches())
                     .containsExactly(
@@ -252,8 +252,8 @@ class BranchRegistryRulesTest {
         @Test
         void refusalReportIncludesTheCauseAndTheNote() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.recordProblem("the disk is slow");
-            call.recordVote(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
+            call.local().recordProblem("the disk is slow");
+            call.local().recordVote(call.local().open(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
 
             assertThat(call.sealAndReport().branches())
                     .containsExactly(Entry.refused(new BranchId("4"), BANK, "its time was up (the disk is slow)"));
@@ -265,7 +265,7 @@ class BranchRegistryRulesTest {
 
         private void fill(BranchRegistry of) {
             for (int i = 0; i < Limits.MAX_BRANCHES; i++) {
-                of.recordVote(of.openLocal(), Vote.PREPARED);
+                of.local().recordVote(of.local().open(), Vote.PREPARED);
             }
         }
 
@@ -280,17 +280,17 @@ class BranchRegistryRulesTest {
 
         @Test
         void heldBranchesCountTowardTheLimit() {
-            BranchId call = registry.openCall();
-            registry.recordResponse(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
+            BranchId call = registry.calls().open();
+            registry.calls().recordResponse(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
             fill(registry);
 
-            assertThatIllegalStateException().isThrownBy(registry::openLocal).withMessageContaining("64 branches");
+            assertThatIllegalStateException().isThrownBy(registry.local()::open).withMessageContaining("64 branches");
         }
 
         private void read(BranchRegistry of, int times) {
             for (int i = 0; i < times; i++) {
-                BranchId call = of.openCall();
-                of.recordResponse(call, header(call.value(), Vote.READ_ONLY));
+                BranchId call = of.calls().open();
+                of.calls().recordResponse(call, header(call.value(), Vote.READ_ONLY));
             }
         }
 
@@ -310,8 +310,8 @@ class BranchRegistryRulesTest {
         @Test
         void concurrentCallsDoNotCountBeforeTheyVote() {
             List<BranchId> calls =
-                    Stream.generate(registry::openCall).limit(100).toList();
-            calls.forEach(call -> registry.recordResponse(call, header(call.value(), Vote.READ_ONLY)));
+                    Stream.generate(registry.calls()::open).limit(100).toList();
+            calls.forEach(call -> registry.calls().recordResponse(call, header(call.value(), Vote.READ_ONLY)));
 
             assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
         }
@@ -320,7 +320,7 @@ class BranchRegistryRulesTest {
         void responseListsEveryPreparedBranchButOnlyAFewReadOnlyOnes() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             read(call, 200);
-            call.recordVote(call.openLocal(), Vote.PREPARED);
+            call.local().recordVote(call.local().open(), Vote.PREPARED);
 
             assertThat(call.sealAndReport().branches())
                     .hasSizeLessThan(10)
@@ -330,13 +330,13 @@ class BranchRegistryRulesTest {
         @Test
         void callDepthLimitIsNamedAndFailsTheTransaction() {
             BranchRegistry deep = BranchRegistry.ofCall(new BranchId("1" + ".1".repeat(15)), BANK);
-            deep.recordVote(deep.openLocal(), Vote.PREPARED);
+            deep.local().recordVote(deep.local().open(), Vote.PREPARED);
 
             assertThatIllegalStateException()
-                    .isThrownBy(deep::openCall)
+                    .isThrownBy(deep.calls()::open)
                     .withMessageContainingAll("call depth", "16 levels");
             assertThatIllegalStateException()
-                    .isThrownBy(() -> deep.openLocalIn("da"))
+                    .isThrownBy(() -> deep.local().openIn("da"))
                     .withMessageContaining("call depth");
             assertThat(deep.globalAbortCause()).map(AbortCause::reason).contains("too-large");
         }
@@ -344,37 +344,38 @@ class BranchRegistryRulesTest {
         @Test
         void operationLimitIsNamedAndFailsTheTransaction() {
             for (int i = 0; i < ExceededLimit.MAX_OPERATIONS; i++) {
-                registry.recordResponse(registry.openCall(), new BranchesHeader(List.of()));
+                registry.calls().recordResponse(registry.calls().open(), new BranchesHeader(List.of()));
             }
 
-            assertThatIllegalStateException().isThrownBy(registry::openCall).withMessageContaining("10000 calls");
+            assertThatIllegalStateException().isThrownBy(registry.calls()::open).withMessageContaining("10000 calls");
             assertThat(registry.globalAbortCause()).isPresent();
         }
 
         @Test
         void workInAHeldTransactionIsNotASeparateBranch() {
-            BranchId first = registry.openLocal();
-            registry.recordJoin(first, first, "i-1", LocalWork.UNKNOWN);
+            BranchId first = registry.local().open();
+            registry.local().recordJoin(first, first, "i-1", LocalWork.UNKNOWN);
             for (int i = 0; i < 2 * Limits.MAX_BRANCHES; i++) {
-                registry.recordJoin(registry.openLocal(), first, "i-1", LocalWork.UNKNOWN);
-                registry.recordResponse(
-                        registry.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
+                registry.local().recordJoin(registry.local().open(), first, "i-1", LocalWork.UNKNOWN);
+                registry.calls()
+                        .recordResponse(
+                                registry.calls().open(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
             }
 
             assertThat(registry.isSealed()).isFalse();
-            assertThat(registry.openLocal()).isNotNull();
+            assertThat(registry.local().open()).isNotNull();
         }
 
         @Test
         void callThatExceedsTheBranchLimitCausesAnAbort() {
             for (int i = 1; i < Limits.MAX_BRANCHES; i++) {
-                registry.recordVote(registry.openLocal(), Vote.PREPARED);
+                registry.local().recordVote(registry.local().open(), Vote.PREPARED);
             }
-            BranchId call = registry.openCall();
+            BranchId call = registry.calls().open();
             List<Entry> two = new ArrayList<>();
             two.add(new Entry(call, LEDGER, Vote.PREPARED));
             two.add(new Entry(call.child(1), LEDGER, Vote.PREPARED));
-            registry.recordResponse(call, new BranchesHeader(two));
+            registry.calls().recordResponse(call, new BranchesHeader(two));
 
             assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("too-large");

@@ -26,47 +26,52 @@ class BranchRegistryTest {
 
     @Test
     void localTransactionsAndCallsShareOneSequence() {
-        assertThat(registry.openLocal()).hasToString("1");
-        assertThat(registry.openCall()).hasToString("2");
-        assertThat(registry.openLocal()).hasToString("3");
+        assertThat(registry.local().open()).hasToString("1");
+        assertThat(registry.calls().open()).hasToString("2");
+        assertThat(registry.local().open()).hasToString("3");
     }
 
     @Test
     void aCallsFirstLocalTransactionIsItsOwnBranchAndTheRestAreChildren() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
-        assertThat(call.openLocal()).hasToString("4");
-        assertThat(call.openCall()).hasToString("4.1");
-        assertThat(call.openLocal()).hasToString("4.2");
+        assertThat(call.local().open()).hasToString("4");
+        assertThat(call.calls().open()).hasToString("4.1");
+        assertThat(call.local().open()).hasToString("4.2");
     }
 
     @Test
     void branchNameEndsWithTheDatabaseTagIfThereAreSeveral() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
-        assertThat(call.openLocalIn("da")).hasToString("4.da");
-        assertThat(call.openLocalIn("db")).hasToString("4.db");
-        assertThat(call.openCall()).hasToString("4.1");
-        assertThat(call.openLocalIn("da")).hasToString("4.2.da");
-        assertThat(registry.openLocalIn("da")).hasToString("1.da");
-        assertThat(registry.openCall()).hasToString("2");
+        assertThat(call.local().openIn("da")).hasToString("4.da");
+        assertThat(call.local().openIn("db")).hasToString("4.db");
+        assertThat(call.calls().open()).hasToString("4.1");
+        assertThat(call.local().openIn("da")).hasToString("4.2.da");
+        assertThat(registry.local().openIn("da")).hasToString("1.da");
+        assertThat(registry.calls().open()).hasToString("2");
     }
 
     @Test
     void onlyTheFirstLocalTransactionHasACallerAssignedName() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
-        assertThat(call.callerAssignedId(call.openLocalIn("da"), "da")).contains(new BranchId("4"));
-        assertThat(call.callerAssignedId(call.openLocalIn("da"), "da")).isEmpty();
-        assertThat(registry.callerAssignedId(registry.openLocalIn("da"), "da")).isEmpty();
+        assertThat(call.local().callerAssignedId(call.local().openIn("da"), "da"))
+                .contains(new BranchId("4"));
+        assertThat(call.local().callerAssignedId(call.local().openIn("da"), "da"))
+                .isEmpty();
+        assertThat(registry.local().callerAssignedId(registry.local().openIn("da"), "da"))
+                .isEmpty();
     }
 
     @Test
     void preparedAndReadOnlyBranchesAreListedInTheCommit() {
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
-        registry.recordResponse(
-                registry.openCall(),
-                header("\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+        registry.calls()
+                .recordResponse(
+                        registry.calls().open(),
+                        header(
+                                "\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
 
         assertThat(registry.sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
@@ -78,17 +83,17 @@ class BranchRegistryTest {
 
     @Test
     void withoutAnythingPreparedThereIsNothingToDecide() {
-        registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
-        registry.recordRollback(registry.openLocal(), new LocalWork("Notes.write", true));
-        registry.recordResponse(registry.openCall(), header(""));
+        registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
+        registry.local().recordRollback(registry.local().open(), new LocalWork("Notes.write", true));
+        registry.calls().recordResponse(registry.calls().open(), header(""));
 
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.NothingToCommit.class);
     }
 
     @Test
     void refusalMarksTheTransactionRollbackOnly() {
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
-        registry.recordResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+        registry.calls().recordResponse(registry.calls().open(), header("\"2\";participant=\"ledger\";vote=refused"));
 
         assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("vote-refused");
@@ -101,8 +106,8 @@ class BranchRegistryTest {
 
     @Test
     void lostCallForcesAnAbortAndIsListedIfItsParticipantIsKnown() {
-        registry.recordLostCall(registry.openCall(), LEDGER, "no answer");
-        registry.recordLostCall(registry.openCall(), null, "no answer either");
+        registry.calls().recordLost(registry.calls().open(), LEDGER, "no answer");
+        registry.calls().recordLost(registry.calls().open(), null, "no answer either");
 
         assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause()).isEqualTo(new AbortCause("lost-call", "no answer"));
@@ -113,40 +118,39 @@ class BranchRegistryTest {
 
     @Test
     void branchStillOpenAtTheEndForcesAnAbortAndCannotVote() {
-        BranchId open = registry.openLocal();
+        BranchId open = registry.local().open();
 
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
-        assertThatIllegalStateException().isThrownBy(() -> registry.recordVote(open, Vote.PREPARED));
-        assertThatIllegalStateException().isThrownBy(registry::openLocal);
-        assertThatIllegalStateException().isThrownBy(registry::openCall);
+        assertThatIllegalStateException().isThrownBy(() -> registry.local().recordVote(open, Vote.PREPARED));
+        assertThatIllegalStateException().isThrownBy(registry.local()::open);
+        assertThatIllegalStateException().isThrownBy(registry.calls()::open);
     }
 
     @Test
     void aBranchEndsOnce() {
-        BranchId branch = registry.openLocal();
-        registry.recordVote(branch, Vote.PREPARED);
+        BranchId branch = registry.local().open();
+        registry.local().recordVote(branch, Vote.PREPARED);
 
-        assertThatIllegalStateException().isThrownBy(() -> registry.recordVote(branch, Vote.PREPARED));
-        assertThatIllegalStateException().isThrownBy(() -> registry.recordLostCall(branch, null, ""));
+        assertThatIllegalStateException().isThrownBy(() -> registry.local().recordVote(branch, Vote.PREPARED));
+        assertThatIllegalStateException().isThrownBy(() -> registry.calls().recordLost(branch, null, ""));
     }
 
     @Test
     void responseCannotReportBranchesOfOtherCalls() {
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
-        BranchId call = registry.openCall();
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+        BranchId call = registry.calls().open();
 
         for (String foreign : new String[] {"1", "20", "3"}) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> registry.recordResponse(
-                            call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.calls()
+                    .recordResponse(call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
         }
     }
 
     @Test
     void participantReportsRollbackOnlyAsItsOwnRefusal() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        call.recordVote(call.openLocal(), Vote.PREPARED);
-        call.recordLostCall(call.openCall(), LEDGER, "no answer");
+        call.local().recordVote(call.local().open(), Vote.PREPARED);
+        call.calls().recordLost(call.calls().open(), LEDGER, "no answer");
 
         assertThat(call.sealAndReport().format())
                 .isEqualTo("\"4\";participant=\"bank\";vote=refused;cause=\"no answer\","
@@ -158,8 +162,9 @@ class BranchRegistryTest {
 
         @Test
         void isLeftOutOfTheCommitRegardlessOfItsVote() {
-            registry.recordVote(registry.openLocal(), Vote.PREPARED);
-            registry.recordErrorResponse(registry.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+            registry.calls()
+                    .recordErrorResponse(registry.calls().open(), header("\"2\";participant=\"ledger\";vote=prepared"));
 
             assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
@@ -167,9 +172,11 @@ class BranchRegistryTest {
 
         @Test
         void isListedInAnAbort() {
-            registry.recordErrorResponse(
-                    registry.openCall(),
-                    header("\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
+            registry.calls()
+                    .recordErrorResponse(
+                            registry.calls().open(),
+                            header(
+                                    "\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
             registry.setRollbackOnly("requested", "no");
 
             assertThat(registry.sealForCompletion())
@@ -179,7 +186,8 @@ class BranchRegistryTest {
 
         @Test
         void isAbortedWhenThereIsNothingToCommit() {
-            registry.recordErrorResponse(registry.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
+            registry.calls()
+                    .recordErrorResponse(registry.calls().open(), header("\"1\";participant=\"ledger\";vote=refused"));
 
             assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.NothingToCommit(
@@ -189,8 +197,9 @@ class BranchRegistryTest {
         @Test
         void isLeftOutOfAnIntermediateCallersSuccessReport() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.recordVote(call.openLocal(), Vote.PREPARED);
-            call.recordErrorResponse(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
+            call.local().recordVote(call.local().open(), Vote.PREPARED);
+            call.calls()
+                    .recordErrorResponse(call.calls().open(), header("\"4.1\";participant=\"ledger\";vote=refused"));
 
             assertThat(call.sealAndReport().format())
                     .isEqualTo(
@@ -205,20 +214,20 @@ class BranchRegistryTest {
 
         @Test
         void omitsRolledBackBranchesAndListsTheRestAsRefused() {
-            call.recordVote(call.openLocal(), Vote.PREPARED);
-            call.recordResponse(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
-            call.recordVote(call.openLocal(), Vote.READ_ONLY);
-            call.recordRollback(call.openLocal());
-            assertThat(call.preparedBranches()).containsExactly(new BranchId("4"));
+            call.local().recordVote(call.local().open(), Vote.PREPARED);
+            call.calls().recordResponse(call.calls().open(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
+            call.local().recordVote(call.local().open(), Vote.READ_ONLY);
+            call.local().recordRollback(call.local().open());
+            assertThat(call.local().prepared()).containsExactly(new BranchId("4"));
 
-            assertThat(call.sealAndReportFailure(call.preparedBranches()).format())
+            assertThat(call.sealAndReportFailure(call.local().prepared()).format())
                     .isEqualTo("\"4.1\";participant=\"ledger\";vote=refused");
         }
 
         @Test
         void listsBranchesThatCouldNotBeRolledBack() {
-            call.recordVote(call.openLocal(), Vote.PREPARED);
-            call.openLocal();
+            call.local().recordVote(call.local().open(), Vote.PREPARED);
+            call.local().open();
 
             assertThat(call.sealAndReportFailure(List.of()).format())
                     .isEqualTo("\"4\";participant=\"bank\";vote=refused, \"4.1\";participant=\"bank\";vote=refused");
@@ -232,8 +241,8 @@ class BranchRegistryTest {
 
         @Test
         void failsTheCommitAndIsNamed() {
-            registry.recordVote(registry.openLocal(), Vote.PREPARED);
-            registry.recordRollback(registry.openLocal(), booking);
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED);
+            registry.local().recordRollback(registry.local().open(), booking);
 
             assertThat(registry.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("rolled-back");
@@ -244,9 +253,9 @@ class BranchRegistryTest {
 
         @Test
         void isSupersededByARetryOfTheSameWork() {
-            registry.recordRollback(registry.openLocal(), booking);
-            registry.recordVote(registry.openLocal(), Vote.REFUSED, booking, "too late");
-            registry.recordVote(registry.openLocal(), Vote.PREPARED, booking, "");
+            registry.local().recordRollback(registry.local().open(), booking);
+            registry.local().recordVote(registry.local().open(), Vote.REFUSED, booking, "too late");
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED, booking, "");
 
             assertThat(registry.sealForCompletion())
                     .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("3", "bank", "prepared", null))));
@@ -254,19 +263,20 @@ class BranchRegistryTest {
 
         @Test
         void isNotSupersededByOtherWork() {
-            registry.recordRollback(registry.openLocal(), booking);
-            registry.recordVote(registry.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
+            registry.local().recordRollback(registry.local().open(), booking);
+            registry.local()
+                    .recordVote(registry.local().open(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
 
             assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
         }
 
         @Test
         void isNotSupersededByAnEarlierSuccessOrUnnamedWork() {
-            registry.recordVote(registry.openLocal(), Vote.PREPARED, booking, "");
-            registry.recordRollback(registry.openLocal(), booking);
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED, booking, "");
+            registry.local().recordRollback(registry.local().open(), booking);
             BranchRegistry nameless = BranchRegistry.ofInitiator(BANK, false);
-            nameless.recordRollback(nameless.openLocal());
-            nameless.recordVote(nameless.openLocal(), Vote.PREPARED);
+            nameless.local().recordRollback(nameless.local().open());
+            nameless.local().recordVote(nameless.local().open(), Vote.PREPARED);
 
             assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
             assertThat(nameless.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
@@ -275,8 +285,8 @@ class BranchRegistryTest {
         @Test
         void isReportedByAParticipantAsARefusalWithItsCause() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-            call.recordRollback(call.openLocal(), booking);
-            call.recordProblem("java.lang.IllegalStateException: full");
+            call.local().recordRollback(call.local().open(), booking);
+            call.local().recordProblem("java.lang.IllegalStateException: full");
 
             BranchesHeader reported = BranchesHeader.parse(call.sealAndReport().format());
             assertThat(reported.branches()).singleElement().satisfies(entry -> {
@@ -284,8 +294,10 @@ class BranchRegistryTest {
                 assertThat(entry.cause()).contains("Rooms.book").contains("IllegalStateException: full");
             });
 
-            registry.recordResponse(
-                    registry.openCall(), header(call.sealAndReport().format().replace("\"4\"", "\"1\"")));
+            registry.calls()
+                    .recordResponse(
+                            registry.calls().open(),
+                            header(call.sealAndReport().format().replace("\"4\"", "\"1\"")));
             assertThat(registry.rollbackCause()).hasValueSatisfying(cause -> assertThat(cause.detail())
                     .contains("branch 1 of bank refused: ", "full"));
         }
@@ -293,9 +305,9 @@ class BranchRegistryTest {
 
     @Test
     void callLostAfterTheEndChangesNothing() {
-        BranchId call = registry.openCall();
+        BranchId call = registry.calls().open();
         registry.seal();
-        registry.recordLostCall(call, LEDGER, "late");
+        registry.calls().recordLost(call, LEDGER, "late");
 
         assertThat(registry.rollbackCause()).map(AbortCause::reason).contains("still-open");
     }
@@ -303,12 +315,12 @@ class BranchRegistryTest {
     @Test
     void limitsTheNumberOfBranches() {
         for (int i = 0; i < 64; i++) {
-            registry.recordVote(registry.openLocal(), Vote.PREPARED);
+            registry.local().recordVote(registry.local().open(), Vote.PREPARED);
         }
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
 
         assertThatIllegalStateException()
-                .isThrownBy(registry::openLocal)
+                .isThrownBy(registry.local()::open)
                 .withMessageContainingAll("64 branches", "ON_REQUEST");
         assertThat(registry.globalAbortCause()).map(AbortCause::reason).contains("too-large");
         assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);

@@ -40,9 +40,9 @@ class BranchStateMachineTest {
     @ParameterizedTest
     @MethodSource("table")
     void evidenceAndOrderDetermineTheMove(Order order, BranchEvidence evidence, Object expected) {
-        BranchAction move = BranchStateMachine.next(order, evidence);
+        BranchAction<?> move = BranchStateMachine.next(OrderType.of(order), evidence);
 
-        if (move instanceof BranchAction.Result response) {
+        if (move instanceof BranchAction.Result<?> response) {
             assertThat(response.result()).isEqualTo(expected);
         } else {
             assertThat(move).isInstanceOf((Class<?>) expected);
@@ -61,17 +61,17 @@ class BranchStateMachineTest {
         for (Order order : Order.values()) {
             for (BranchEvidence start : List.of(PREPARED, COMMITTED, ABORTED, NOTHING)) {
                 BranchEvidence evidence = start;
-                BranchAction move = BranchStateMachine.next(order, evidence);
+                BranchAction<?> move = BranchStateMachine.next(OrderType.of(order), evidence);
                 for (int moves = 0; !(move instanceof BranchAction.Result); moves++) {
                     assertThat(moves).isLessThan(3);
                     evidence = after(move);
-                    move = BranchStateMachine.next(order, evidence);
+                    move = BranchStateMachine.next(OrderType.of(order), evidence);
                 }
             }
         }
     }
 
-    private static BranchEvidence after(BranchAction move) {
+    private static BranchEvidence after(BranchAction<?> move) {
         if (move instanceof BranchAction.CommitPrepared) {
             return COMMITTED;
         }

@@ -34,8 +34,8 @@ class HeldBranchesTest {
 
     @Test
     void heldBranchIsListedOnceInTheCommitWithoutAVote() {
-        registry.recordResponse(registry.openCall(), held("1", "i-1"));
-        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
 
         assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.sealForCompletion())
@@ -44,8 +44,8 @@ class HeldBranchesTest {
 
     @Test
     void sameBranchHeldByTwoInstancesForcesAnAbort() {
-        registry.recordResponse(registry.openCall(), held("1", "i-1"));
-        registry.recordResponse(registry.openCall(), held("1", "i-2"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-2"));
 
         assertThat(cause().reason()).isEqualTo("held-twice");
         assertThat(cause().detail()).contains("i-1").contains("i-2");
@@ -53,7 +53,7 @@ class HeldBranchesTest {
 
     @Test
     void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
-        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+        registry.calls().recordErrorResponse(registry.calls().open(), held("1", "i-1"));
 
         assertThat(registry.rollbackCause()).isEmpty();
         assertThat(registry.sealForCompletion())
@@ -62,13 +62,13 @@ class HeldBranchesTest {
 
     @Test
     void heldBranchWithFailedWorkForcesAnAbortInEitherOrder() {
-        registry.recordResponse(registry.openCall(), held("1", "i-1"));
-        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
+        registry.calls().recordErrorResponse(registry.calls().open(), held("1", "i-1"));
         assertThat(cause().reason()).isEqualTo("held-with-failed-work");
 
         BranchRegistry other = BranchRegistry.ofInitiator(BANK, false);
-        other.recordErrorResponse(other.openCall(), held("1", "i-1"));
-        other.recordResponse(other.openCall(), held("1", "i-1"));
+        other.calls().recordErrorResponse(other.calls().open(), held("1", "i-1"));
+        other.calls().recordResponse(other.calls().open(), held("1", "i-1"));
         assertThat(other.rollbackCause().orElseThrow().reason()).isEqualTo("held-with-failed-work");
         assertThat(other.branchesToAbort()).containsExactly(request("1", "ledger", "i-1"));
     }
@@ -76,8 +76,8 @@ class HeldBranchesTest {
     @Test
     void lostCallToAHoldingParticipantForcesAnAbort() {
         BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
-        tolerant.recordResponse(tolerant.openCall(), held("1", "i-1"));
-        tolerant.recordLostCall(tolerant.openCall(), LEDGER, "no answer");
+        tolerant.calls().recordResponse(tolerant.calls().open(), held("1", "i-1"));
+        tolerant.calls().recordLost(tolerant.calls().open(), LEDGER, "no answer");
 
         assertThat(tolerant.sealForCompletion()).isInstanceOfSatisfying(CompletionIntent.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("lost-call");
@@ -87,7 +87,7 @@ class HeldBranchesTest {
 
     @Test
     void abortIsSentForAHeldBranch() {
-        registry.recordResponse(registry.openCall(), held("1", "i-1"));
+        registry.calls().recordResponse(registry.calls().open(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
         assertThat(registry.sealForCompletion())
@@ -97,7 +97,7 @@ class HeldBranchesTest {
 
     @Test
     void abortIsSentForALeftOutHeldBranch() {
-        registry.recordErrorResponse(registry.openCall(), held("1", "i-1"));
+        registry.calls().recordErrorResponse(registry.calls().open(), held("1", "i-1"));
         registry.setRollbackOnly("why", "because");
 
         assertThat(registry.sealForCompletion())
@@ -108,15 +108,15 @@ class HeldBranchesTest {
     @Test
     void locallyHeldBranchIsReportedOnSuccessButNotOnError() {
         BranchRegistry good = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        good.recordJoin(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
-        good.recordResponse(good.openCall(), held("4.1", "i-2"));
+        good.local().recordJoin(good.local().open(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        good.calls().recordResponse(good.calls().open(), held("4.1", "i-2"));
         assertThat(good.sealAndReport().branches())
                 .containsExactly(
                         Entry.held(new BranchId("4"), BANK, "i-1"), Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
 
         BranchRegistry bad = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        bad.recordJoin(bad.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
-        bad.recordResponse(bad.openCall(), held("4.1", "i-2"));
+        bad.local().recordJoin(bad.local().open(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        bad.calls().recordResponse(bad.calls().open(), held("4.1", "i-2"));
         assertThat(bad.sealAndReportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
     }
@@ -124,7 +124,7 @@ class HeldBranchesTest {
     @Test
     void leftOutHeldBranchIsAlsoReportedOnError() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
-        call.recordErrorResponse(call.openCall(), held("4.1", "i-2"));
+        call.calls().recordErrorResponse(call.calls().open(), held("4.1", "i-2"));
 
         assertThat(call.sealAndReportFailure(List.of()).branches())
                 .containsExactly(Entry.held(new BranchId("4.1"), LEDGER, "i-2"));
@@ -133,8 +133,8 @@ class HeldBranchesTest {
     @Test
     void branchHeldLocallyAndByAnotherInstanceForcesAnAbort() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), LEDGER);
-        call.recordResponse(call.openCall(), held("4", "i-2"));
-        call.recordJoin(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
+        call.calls().recordResponse(call.calls().open(), held("4", "i-2"));
+        call.local().recordJoin(call.local().open(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
 
         assertThat(call.rollbackCause().orElseThrow().reason()).isEqualTo("held-twice");
     }
@@ -142,10 +142,10 @@ class HeldBranchesTest {
     @Test
     void joiningAHeldBranchSupersedesAnEarlierAttempt() {
         LocalWork work = new LocalWork("Notes.write", false);
-        registry.recordRollback(registry.openLocal(), work);
-        BranchId second = registry.openLocal();
+        registry.local().recordRollback(registry.local().open(), work);
+        BranchId second = registry.local().open();
 
-        registry.recordJoin(second, second, "i-1", work);
+        registry.local().recordJoin(second, second, "i-1", work);
 
         assertThat(registry.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(request("2", "bank", "i-1"))));
@@ -153,11 +153,11 @@ class HeldBranchesTest {
 
     @Test
     void joiningAHeldBranchEndsTheLocalTransaction() {
-        BranchId local = registry.openLocal();
-        registry.recordJoin(local, local, "i-1", LocalWork.UNKNOWN);
+        BranchId local = registry.local().open();
+        registry.local().recordJoin(local, local, "i-1", LocalWork.UNKNOWN);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> registry.recordVote(local, Vote.PREPARED))
+                .isThrownBy(() -> registry.local().recordVote(local, Vote.PREPARED))
                 .withMessageContaining("a second time");
     }
 }

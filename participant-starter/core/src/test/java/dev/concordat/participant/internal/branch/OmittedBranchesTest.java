@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class OmittedBranchesTest {
 
     private final BranchRegistry initiator = BranchRegistry.ofInitiator(new ParticipantName("shop"), true);
-    private final BranchId call = initiator.openCall();
+    private final BranchId call = initiator.calls().open();
     private final BranchRegistry callee = BranchRegistry.ofCall(call, new ParticipantName("stock"));
 
     private static BranchesHeader sent(BranchesHeader header) {
@@ -24,17 +24,19 @@ class OmittedBranchesTest {
     }
 
     private void nestedCallFailsAndLeavesABranch() {
-        BranchId nested = callee.openCall();
-        callee.recordErrorResponse(
-                nested,
-                new BranchesHeader(List.of(Entry.refused(nested.child(1), new ParticipantName("ledger"), null))));
+        BranchId nested = callee.calls().open();
+        callee.calls()
+                .recordErrorResponse(
+                        nested,
+                        new BranchesHeader(
+                                List.of(Entry.refused(nested.child(1), new ParticipantName("ledger"), null))));
     }
 
     @Test
     void calleeThatSwallowsTheFailureStillCausesAnAbort() {
         nestedCallFailsAndLeavesABranch();
 
-        initiator.recordResponse(call, sent(callee.sealAndReport()));
+        initiator.calls().recordResponse(call, sent(callee.sealAndReport()));
 
         assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
@@ -42,7 +44,7 @@ class OmittedBranchesTest {
     @Test
     void anInitiatorThatFailsAfterwardsSendsItsAbort() {
         nestedCallFailsAndLeavesABranch();
-        initiator.recordResponse(call, sent(callee.sealAndReport()));
+        initiator.calls().recordResponse(call, sent(callee.sealAndReport()));
 
         initiator.setRollbackOnly("requested", "failed");
 
@@ -51,16 +53,16 @@ class OmittedBranchesTest {
 
     @Test
     void aCalleeThatLostAResponseAndFailsCausesAnAbort() {
-        callee.recordLostCall(callee.openCall(), null, "no response");
+        callee.calls().recordLost(callee.calls().open(), null, "no response");
 
-        initiator.recordErrorResponse(call, sent(callee.sealAndReportFailure(List.of())));
+        initiator.calls().recordErrorResponse(call, sent(callee.sealAndReportFailure(List.of())));
 
         assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
 
     @Test
     void aToleratedLostCallCausesAnAbortWhenThereIsNothingToCommit() {
-        initiator.recordLostCall(call, null, "no response");
+        initiator.calls().recordLost(call, null, "no response");
 
         assertThat(CompletionPlan.of(initiator.sealForCompletion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
     }
@@ -68,9 +70,9 @@ class OmittedBranchesTest {
     @Test
     void theNoticeIsInNoCommit() {
         nestedCallFailsAndLeavesABranch();
-        callee.recordVote(callee.openLocal(), Vote.PREPARED);
+        callee.local().recordVote(callee.local().open(), Vote.PREPARED);
 
-        initiator.recordResponse(call, sent(callee.sealAndReport()));
+        initiator.calls().recordResponse(call, sent(callee.sealAndReport()));
 
         assertThat(initiator.sealForCompletion())
                 .isEqualTo(new CompletionIntent.Commit(List.of(new BranchRequest("1", "stock", "prepared", null))));

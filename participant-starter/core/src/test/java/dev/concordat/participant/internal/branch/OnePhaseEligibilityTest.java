@@ -19,23 +19,27 @@ class OnePhaseEligibilityTest {
     private static final ParticipantName SELF = new ParticipantName("shop");
 
     private final BranchRegistry registry = BranchRegistry.ofInitiator(SELF, true);
-    private final BranchId branch = registry.openLocal();
+    private final BranchId branch = registry.local().open();
 
     static Stream<Named<Consumer<BranchRegistry>>> obstacles() {
         return Stream.of(
                 Named.of("a disclosed id", BranchRegistry::requireTwoPhaseCommit),
                 Named.of("a requested lock", BranchRegistry::requireDecision),
                 Named.of("an acquired lock", BranchRegistry::markLocked),
-                Named.of("an open branch", BranchRegistry::openLocal),
-                Named.of("a tolerated lost call", it -> it.recordLostCall(it.openCall(), null, "lost")),
-                Named.of("a TCC branch", it -> it.recordVote(it.openLocalIn(ResourceTag.of("tcc")), Vote.PREPARED)),
-                Named.of("a failed TCC try", it -> it.recordLocalFailure(it.openLocal(), new LocalWork("try", true))),
-                Named.of("a rolled-back branch", it -> it.recordRollback(it.openLocal())),
-                Named.of("rolled-back JPA work", it -> it.recordRollback(LocalWork.UNKNOWN)),
+                Named.of("an open branch", it -> it.local().open()),
+                Named.of("a tolerated lost call", it -> it.calls()
+                        .recordLost(it.calls().open(), null, "lost")),
+                Named.of("a TCC branch", it -> it.local()
+                        .recordVote(it.local().openIn(ResourceTag.of("tcc")), Vote.PREPARED)),
+                Named.of("a failed TCC try", it -> it.local()
+                        .recordFailure(it.local().open(), new LocalWork("try", true))),
+                Named.of("a rolled-back branch", it -> it.local()
+                        .recordRollback(it.local().open())),
+                Named.of("rolled-back JPA work", it -> it.local().recordRollback(LocalWork.UNKNOWN)),
                 Named.of("rollback-only", it -> it.setGlobalRollbackOnly(new AbortCause("requested", "no"))),
                 Named.of("another held branch", it -> {
-                    BranchId other = it.openLocal();
-                    it.recordJoin(other, other, "i-1", LocalWork.UNKNOWN);
+                    BranchId other = it.local().open();
+                    it.local().recordJoin(other, other, "i-1", LocalWork.UNKNOWN);
                 }));
     }
 
@@ -52,15 +56,15 @@ class OnePhaseEligibilityTest {
     void calleeNeverCommitsInOnePhase() {
         BranchRegistry callee = BranchRegistry.ofCall(branch, SELF);
 
-        assertThat(callee.trySealForOnePhase(callee.openLocal())).isFalse();
+        assertThat(callee.trySealForOnePhase(callee.local().open())).isFalse();
     }
 
     @Test
     void ignoresBranchesWithoutWorkAndRejectsLaterOnes() {
-        registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
-        registry.recordRollback(registry.openLocal(), new LocalWork("optional", true));
+        registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
+        registry.local().recordRollback(registry.local().open(), new LocalWork("optional", true));
 
         assertThat(registry.trySealForOnePhase(branch)).isTrue();
-        assertThatThrownBy(registry::openLocal).hasMessageContaining("already ended");
+        assertThatThrownBy(registry.local()::open).hasMessageContaining("already ended");
     }
 }

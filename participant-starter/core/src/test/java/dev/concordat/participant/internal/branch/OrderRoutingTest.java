@@ -1,17 +1,13 @@
 package dev.concordat.participant.internal.branch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence.Absent;
 import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
 import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.participant.internal.branch.OrderRouting.Route;
-import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.Vote;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,11 +19,6 @@ class OrderRoutingTest {
     private static final Optional<BranchEvidence> ABORTED = Optional.of(new Fenced(FenceKind.TOMBSTONE));
     private static final Optional<BranchEvidence> NOTHING = Optional.of(new Absent());
     private static final Optional<BranchEvidence> UNREACHABLE = Optional.empty();
-
-    private static final BranchAction.Result DONE = BranchAction.Result.abort(AbortResult.DONE, null);
-    private static final BranchAction.Result RETRY = BranchAction.Result.abort(AbortResult.RETRY, "busy");
-    private static final BranchAction.Result YES = BranchAction.Result.vote(Vote.PREPARED, null);
-    private static final BranchAction.Result NO = BranchAction.Result.vote(Vote.REFUSED, null);
 
     @Test
     void anOrderGoesToTheDatabaseThatHasTheBranch() {
@@ -85,30 +76,5 @@ class OrderRoutingTest {
         assertThat(OrderRouting.route(Order.PREPARE, List.of(NOTHING, NOTHING))).isEqualTo(new Route.ToAll());
         assertThat(OrderRouting.route(Order.ABORT, List.of(PREPARED, UNREACHABLE)))
                 .isEqualTo(new Route.ToAll());
-    }
-
-    @Test
-    void anAbortIsDoneWhenItIsDoneEverywhere() {
-        assertThat(OrderRouting.combine(Order.ABORT, List.of(DONE, DONE))).isEqualTo(DONE);
-        assertThat(OrderRouting.combine(Order.ABORT, List.of(RETRY, DONE))).isEqualTo(RETRY);
-        assertThat(OrderRouting.combine(Order.ABORT, List.of(DONE, RETRY))).isEqualTo(RETRY);
-        assertThat(OrderRouting.combine(Order.ABORT, Arrays.asList(DONE, null)))
-                .extracting(BranchAction.Result::result)
-                .isEqualTo(AbortResult.RETRY);
-    }
-
-    @Test
-    void oneVoteSufficesAndRefusalNeedsAllDatabasesToRespond() {
-        assertThat(OrderRouting.combine(Order.PREPARE, Arrays.asList(NO, YES, null)))
-                .isEqualTo(YES);
-        assertThat(OrderRouting.combine(Order.PREPARE, List.of(NO, NO)))
-                .extracting(BranchAction.Result::result)
-                .isEqualTo(Vote.REFUSED);
-        assertThat(OrderRouting.combine(Order.PREPARE, Arrays.asList(NO, null))).isNull();
-    }
-
-    @Test
-    void commitIsNeverSentToAllDatabases() {
-        assertThatIllegalArgumentException().isThrownBy(() -> OrderRouting.combine(Order.COMMIT, List.of()));
     }
 }

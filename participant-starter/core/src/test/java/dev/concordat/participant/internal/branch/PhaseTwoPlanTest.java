@@ -21,75 +21,75 @@ class PhaseTwoPlanTest {
     @ParameterizedTest
     @EnumSource(Order.class)
     void orderForAnUnrememberedBranchStartsWithALookup(Order order) {
-        assertThat(new PhaseTwoPlan(order, null).start()).isEqualTo(new Step.FindPrepared());
+        assertThat(new PhaseTwoPlan<>(OrderType.of(order), null).start()).isEqualTo(new Step.FindPrepared<>());
     }
 
     @ParameterizedTest
     @EnumSource(value = Order.class, names = "COMMIT", mode = EnumSource.Mode.EXCLUDE)
     void onlyACommitTrustsMemory(Order order) {
-        assertThat(new PhaseTwoPlan(order, GID).start()).isEqualTo(new Step.FindPrepared());
+        assertThat(new PhaseTwoPlan<>(OrderType.of(order), GID).start()).isEqualTo(new Step.FindPrepared<>());
     }
 
     @Test
     void fenceIsReadAfterThePreparedTransactions() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, null);
         plan.start();
 
-        assertThat(plan.onPreparedLookup(null)).isEqualTo(new Step.FindFence());
+        assertThat(plan.onPreparedLookup(null)).isEqualTo(new Step.FindFence<>());
     }
 
     @Test
     void aPreparedTransactionIsCommittedByItsName() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, null);
         plan.start();
 
-        assertThat(plan.onPreparedLookup(GID)).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
+        assertThat(plan.onPreparedLookup(GID)).isEqualTo(new Step.Perform<>(new BranchAction.CommitPrepared<>(), GID));
     }
 
     @Test
     void resultComesFromALookupAfterTheMove() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, null);
         plan.start();
         plan.onPreparedLookup(GID);
 
-        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
+        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared<>());
         plan.onPreparedLookup(null);
         assertThat(result(plan.onFenceLookup(FenceKind.WORK))).isEqualTo(CommitResult.DONE);
     }
 
     @Test
     void rememberedBranchIsCommittedWithoutALookup() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, GID);
 
-        assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
+        assertThat(plan.start()).isEqualTo(new Step.Perform<>(new BranchAction.CommitPrepared<>(), GID));
         assertThat(result(plan.onPerformed(Effect.DONE))).isEqualTo(CommitResult.DONE);
     }
 
     @ParameterizedTest
     @EnumSource(value = Effect.class, names = "DONE", mode = EnumSource.Mode.EXCLUDE)
     void staleMemoryIsFollowedByALookup(Effect effect) {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, GID);
         plan.start();
 
-        assertThat(plan.onPerformed(effect)).isEqualTo(new Step.FindPrepared());
+        assertThat(plan.onPerformed(effect)).isEqualTo(new Step.FindPrepared<>());
         plan.onPreparedLookup(null);
         assertThat(result(plan.onFenceLookup(null))).isEqualTo(CommitResult.HAZARD);
     }
 
     @Test
     void lostRaceIsFollowedByALookup() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.ABORT, null);
         plan.start();
         plan.onPreparedLookup(GID);
 
-        assertThat(plan.onPerformed(Effect.LOST_RACE)).isEqualTo(new Step.FindPrepared());
+        assertThat(plan.onPerformed(Effect.LOST_RACE)).isEqualTo(new Step.FindPrepared<>());
         plan.onPreparedLookup(null);
         assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
     }
 
     @Test
     void busyBranchIsLeftToTheOtherSession() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.ABORT, null);
         plan.start();
         plan.onPreparedLookup(GID);
 
@@ -99,7 +99,7 @@ class PhaseTwoPlanTest {
     @ParameterizedTest
     @EnumSource(Order.class)
     void branchOfAnotherRoleIsReportedAsNeitherLostNorDone(Order order) {
-        PhaseTwoPlan plan = new PhaseTwoPlan(order, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.of(order), null);
         plan.start();
 
         assertThat(plan.onForeignOwner("tenant", "app"))
@@ -110,11 +110,11 @@ class PhaseTwoPlanTest {
 
     @Test
     void missingBranchGetsATombstoneBeforeTheAbortIsDone() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.ABORT, null);
         plan.start();
         plan.onPreparedLookup(null);
 
-        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform(new BranchAction.WriteTombstone(), ""));
+        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform<>(new BranchAction.WriteTombstone<>(), ""));
         plan.onPerformed(Effect.DONE);
         plan.onPreparedLookup(null);
         assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
@@ -122,12 +122,12 @@ class PhaseTwoPlanTest {
 
     @Test
     void withdrawalRollsBackItsOwnGidAndLeavesATombstone() {
-        PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
+        PhaseTwoPlan<?> plan = PhaseTwoPlan.withdrawal(GID);
 
-        assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.RollBackPrepared(), GID));
-        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared());
+        assertThat(plan.start()).isEqualTo(new Step.Perform<>(new BranchAction.RollBackPrepared<>(), GID));
+        assertThat(plan.onPerformed(Effect.DONE)).isEqualTo(new Step.FindPrepared<>());
         plan.onPreparedLookup(null);
-        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform(new BranchAction.WriteTombstone(), ""));
+        assertThat(plan.onFenceLookup(null)).isEqualTo(new Step.Perform<>(new BranchAction.WriteTombstone<>(), ""));
         plan.onPerformed(Effect.DONE);
         plan.onPreparedLookup(null);
         assertThat(result(plan.onFenceLookup(FenceKind.TOMBSTONE))).isEqualTo(AbortResult.DONE);
@@ -135,7 +135,7 @@ class PhaseTwoPlanTest {
 
     @Test
     void withdrawalNeverRollsBackALaterExecutionsBranch() {
-        PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
+        PhaseTwoPlan<?> plan = PhaseTwoPlan.withdrawal(GID);
         plan.start();
         plan.onPerformed(Effect.DONE);
 
@@ -144,7 +144,7 @@ class PhaseTwoPlanTest {
 
     @Test
     void voteRequestLeavesAPreparedBranchUnchanged() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.PREPARE, null);
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.PREPARE, null);
         plan.start();
 
         assertThat(result(plan.onPreparedLookup(GID))).isEqualTo(Vote.PREPARED);
@@ -152,10 +152,10 @@ class PhaseTwoPlanTest {
 
     @Test
     void givesUpAfterLosingFourRaces() {
-        PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
-        Step step = plan.start();
+        PhaseTwoPlan<?> plan = new PhaseTwoPlan<>(OrderType.COMMIT, null);
+        Step<?> step = plan.start();
         for (int move = 0; move < 4; move++) {
-            assertThat(step).isEqualTo(new Step.FindPrepared());
+            assertThat(step).isEqualTo(new Step.FindPrepared<>());
             plan.onPreparedLookup(GID);
             step = plan.onPerformed(Effect.LOST_RACE);
         }
@@ -163,8 +163,8 @@ class PhaseTwoPlanTest {
         assertThat(step).isInstanceOf(Step.Busy.class);
     }
 
-    private static WireName result(Step step) {
+    private static WireName result(Step<?> step) {
         assertThat(step).isInstanceOf(Step.Done.class);
-        return ((Step.Done) step).result().result();
+        return ((Step.Done<?>) step).result().result();
     }
 }

@@ -156,17 +156,19 @@ class CoordinatorClientTest {
 
     @Test
     void grantedLeaseHasNoProblemAndARejectionHasAReason() {
-        assertThat(client.renew("c", BANK, "i/1", LEASE, BUDGET)).isEqualTo(GIVEN);
+        assertThat(client.leases().renew("c", BANK, "i/1", LEASE, BUDGET)).isEqualTo(GIVEN);
         assertThat(only().method()).isEqualTo("PUT");
         assertThat(only().path()).isEqualTo("/v1/participants/bank/instances/i/1");
 
         coordinator.respondWith(request -> new Response(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
-        assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET).problem())
+        assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET).problem())
                 .startsWith("400 ")
                 .contains("invalid-request");
 
         coordinator.respondWith(StubCoordinator::proxying);
-        assertThat(client.renew("c", BANK, "i-1", LEASE, Duration.ofMillis(300)).problem())
+        assertThat(client.leases()
+                        .renew("c", BANK, "i-1", LEASE, Duration.ofMillis(300))
+                        .problem())
                 .isNotNull();
     }
 
@@ -174,9 +176,9 @@ class CoordinatorClientTest {
     void registrationDetectsCoordinatorsOfAnotherCluster() {
         coordinator.respondWith(request -> new Response(200, "{\"participant\":\"bank\",\"cluster\":\"theirs\"}"));
 
-        assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET).problem())
+        assertThat(client.leases().renew("ours", BANK, "i-1", LEASE, BUDGET).problem())
                 .contains("'theirs'", "'ours'", "concordat.cluster-id");
-        assertThat(client.renew("theirs", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
+        assertThat(client.leases().renew("theirs", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @ParameterizedTest
@@ -184,22 +186,22 @@ class CoordinatorClientTest {
     void acceptsACoordinatorThatDoesNotReportItsCluster(String body) {
         coordinator.respondWith(request -> new Response(200, body));
 
-        assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
+        assertThat(client.leases().renew("ours", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @Test
     void restoredCoordinatorsReportHowLongTheyDecideNothing() {
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"PT4M\"}"));
-        assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET))
+        assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET))
                 .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4)));
 
         coordinator.respondWith(request -> new Response(200, "{\"closedFor\":\"soon\"}"));
-        assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
+        assertThat(client.leases().renew("c", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @Test
     void sendsADeregistration() {
-        client.deregister(BANK, "i-1", BUDGET);
+        client.leases().deregister(BANK, "i-1", BUDGET);
 
         assertThat(only().method()).isEqualTo("DELETE");
         assertThat(only().path()).isEqualTo("/v1/participants/bank/instances/i-1");

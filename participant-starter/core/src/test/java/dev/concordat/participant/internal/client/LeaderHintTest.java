@@ -40,7 +40,13 @@ class LeaderHintTest {
             CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
                     List.of(URI.create(follower.url()), URI.create(leader.url() + "/")), null, BUDGET, BUDGET, BUDGET));
 
-            client.renew("c", new ParticipantName("bank"), "i-1", new LeaseRequest("http://localhost:1", null), BUDGET);
+            client.leases()
+                    .renew(
+                            "c",
+                            new ParticipantName("bank"),
+                            "i-1",
+                            new LeaseRequest("http://localhost:1", null),
+                            BUDGET);
             client.commit(TRANSACTION, List.of(), BUDGET, BUDGET);
 
             assertThat(follower.decisions()).isEmpty();

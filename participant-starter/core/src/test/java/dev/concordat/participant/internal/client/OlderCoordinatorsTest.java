@@ -113,7 +113,8 @@ class OlderCoordinatorsTest {
                   {"participant":"hotel","instances":[{"instance":"hotel-0","url":"http://four","up":true}]}]}
                 """));
 
-        assertThat(client.instances(new ParticipantName("bank"), BUDGET)).isEqualTo(Map.of("bank-0", "http://one"));
+        assertThat(client.participants().instances(new ParticipantName("bank"), BUDGET))
+                .isEqualTo(Map.of("bank-0", "http://one"));
         assertThat(coordinator.requests().get(0).method()).isEqualTo("GET");
     }
 
@@ -124,7 +125,8 @@ class OlderCoordinatorsTest {
                 "{\"participants\":[{\"participant\":\"bank\",\"instances\":"
                         + "[{\"instance\":\"bank-0\",\"url\":\"http://one\",\"up\":true}]}]}"));
 
-        assertThat(client.instances(new ParticipantName("bank"), SHORT)).isEmpty();
+        assertThat(client.participants().instances(new ParticipantName("bank"), SHORT))
+                .isEmpty();
     }
 
     @Test

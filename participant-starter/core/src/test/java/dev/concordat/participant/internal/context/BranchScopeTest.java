@@ -30,10 +30,10 @@ class BranchScopeTest {
     void exposesItsTransactionRegistryAndLastHint() {
         assertThat(scope.transaction()).isEqualTo(ID);
         assertThat(scope.branches()).isSameAs(registry);
-        assertThat(scope.hint()).isEmpty();
-        scope.setHint("first");
-        scope.setHint("second");
-        assertThat(scope.hint()).contains("second");
+        assertThat(scope.failureHint()).isEmpty();
+        scope.setFailureHint("first");
+        scope.setFailureHint("second");
+        assertThat(scope.failureHint()).contains("second");
     }
 
     @Test

@@ -76,7 +76,7 @@ class ContextSnapshotTest {
         assertThat(first.get()).containsSame(scope);
         assertThat(second.get()).containsSame(other);
         assertThat(carrying.submit(BranchScope::current).get()).isEmpty();
-        assertThat(carrying.submit(BranchScope::strayThreadOrigin).get()).isEmpty();
+        assertThat(carrying.submit(ThreadBinding::strayThreadOrigin).get()).isEmpty();
         carrying.shutdownNow();
     }
 
@@ -86,7 +86,7 @@ class ContextSnapshotTest {
         try (BranchScope.Binding bound = scope.bind()) {
             work = new FutureTask<>(GlobalTransactionContext.wrap(() -> null));
         }
-        Future<?> waiting = pool.submit(scope::awaitTasks);
+        Future<?> waiting = pool.submit(scope.tasks()::awaitAll);
         assertThatThrownBy(() -> waiting.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(Exception.class);
 
         work.run();
@@ -106,7 +106,7 @@ class ContextSnapshotTest {
         }
         gate.countDown();
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(inner.getCount()).isZero();
         assertThat(scope.branches().rollbackCause()).isEmpty();
@@ -121,7 +121,7 @@ class ContextSnapshotTest {
             pool.execute(GlobalTransactionContext.wrap(this::waitForGate));
         }
 
-        shortTimeout.awaitTasks();
+        shortTimeout.tasks().awaitAll();
 
         assertThat(shortTimeout.branches().rollbackCause().map(AbortCause::reason))
                 .hasValue("unfinished-work");
@@ -144,7 +144,7 @@ class ContextSnapshotTest {
             assertThatThrownBy(() -> carrying.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
         }
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(scope.branches().rollbackCause()).isEmpty();
     }
@@ -164,7 +164,7 @@ class ContextSnapshotTest {
         }
 
         List<Runnable> never = carrying.shutdownNow();
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(never).hasSize(1);
         assertThat(scope.branches().rollbackCause()).isEmpty();
@@ -180,12 +180,12 @@ class ContextSnapshotTest {
         snapshot.watch(cancelled);
         cancelled.cancel(false);
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         scope.branches().seal();
 
         assertThat(scope.branches().rollbackCause()).isEmpty();
         try (BranchScope.Binding late = snapshot.begin()) {
-            assertThatThrownBy(() -> scope.branches().openLocal()).hasMessageContaining("has already ended");
+            assertThatThrownBy(() -> scope.branches().local().open()).hasMessageContaining("has already ended");
         }
     }
 
@@ -195,11 +195,11 @@ class ContextSnapshotTest {
         Runnable work;
         try (BranchScope.Binding bound = scope.bind()) {
             work = GlobalTransactionContext.wrap(() -> refusal.set(catchThrowable(
-                    () -> BranchScope.current().orElseThrow().branches().openCall())));
+                    () -> BranchScope.current().orElseThrow().branches().calls().open())));
         }
         work.run();
         assertThat(refusal.get()).isNull();
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         scope.branches().seal();
 
         work.run();
@@ -214,7 +214,7 @@ class ContextSnapshotTest {
             snapshot = ContextSnapshot.capture().orElseThrow();
         }
         try (BranchScope.Binding own = snapshot.begin()) {
-            scope.awaitTasks();
+            scope.tasks().awaitAll();
         }
         assertThat(scope.branches().rollbackCause()).isEmpty();
     }
@@ -226,7 +226,7 @@ class ContextSnapshotTest {
         }
         Thread.currentThread().interrupt();
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(scope.branches().rollbackCause()).isPresent();
@@ -237,7 +237,7 @@ class ContextSnapshotTest {
         try (BranchScope.Binding bound = scope.bind()) {
             Callable<Boolean> outside =
                     GlobalTransactionContext.outside(() -> BranchScope.current().isEmpty()
-                            && BranchScope.strayThreadOrigin().isEmpty());
+                            && ThreadBinding.strayThreadOrigin().isEmpty());
             FutureTask<Boolean> task = new FutureTask<>(outside);
             new Thread(task).start();
             assertThat(task.get()).isTrue();
@@ -250,16 +250,16 @@ class ContextSnapshotTest {
     void librariesThatSetAndResetContextsInPairsLeaveNothingBehind() {
         BranchScope other = scope(Duration.ofSeconds(20));
         try (BranchScope.Binding bound = scope.bind()) {
-            BranchScope.adopt(scope);
-            BranchScope.adopt(other);
+            ThreadBinding.switchTo(scope);
+            ThreadBinding.switchTo(other);
             assertThat(BranchScope.current()).containsSame(other);
-            BranchScope.adopt(null);
+            ThreadBinding.switchTo(null);
             assertThat(BranchScope.current()).isEmpty();
-            BranchScope.adopt(other);
-            BranchScope.adopt(scope);
+            ThreadBinding.switchTo(other);
+            ThreadBinding.switchTo(scope);
             assertThat(BranchScope.current()).containsSame(scope);
-            other.awaitTasks();
-            scope.awaitTasks();
+            other.tasks().awaitAll();
+            scope.tasks().awaitAll();
         }
         assertThat(BranchScope.current()).isEmpty();
         assertThat(other.branches().rollbackCause()).isEmpty();
@@ -285,7 +285,7 @@ class ContextSnapshotTest {
     @Test
     void failureBeforeParticipatingDoesNotAbortDespiteOtherWork() {
         failedAfter(() -> {
-            Future<?> other = pool.submit(() -> scope.branches().openCall());
+            Future<?> other = pool.submit(() -> scope.branches().calls().open());
             assertThat(other).succeedsWithin(Duration.ofSeconds(10));
         });
 
@@ -294,7 +294,7 @@ class ContextSnapshotTest {
 
     @Test
     void failureAfterParticipatingForcesAnAbort() {
-        failedAfter(() -> scope.branches().openCall());
+        failedAfter(() -> scope.branches().calls().open());
 
         assertThat(scope.branches().rollbackCause().map(AbortCause::reason)).contains("failed-work");
     }
@@ -303,9 +303,9 @@ class ContextSnapshotTest {
     void workOnALibraryThreadIsAttributedToAnyTask() {
         failedAfter(() -> {
             Future<?> library = pool.submit(() -> {
-                BranchScope.adopt(scope);
-                scope.branches().openCall();
-                BranchScope.adopt(null);
+                ThreadBinding.switchTo(scope);
+                scope.branches().calls().open();
+                ThreadBinding.switchTo(null);
             });
             assertThat(library).succeedsWithin(Duration.ofSeconds(10));
         });
@@ -317,13 +317,13 @@ class ContextSnapshotTest {
     void scopeWaitsForALibraryThreadThatAdoptedIt() throws Exception {
         CountDownLatch adopted = new CountDownLatch(1);
         Future<?> library = pool.submit(() -> {
-            BranchScope.adopt(scope);
+            ThreadBinding.switchTo(scope);
             adopted.countDown();
             waitForGate();
-            BranchScope.adopt(null);
+            ThreadBinding.switchTo(null);
         });
         adopted.await();
-        Future<?> waiting = pool.submit(scope::awaitTasks);
+        Future<?> waiting = pool.submit(scope.tasks()::awaitAll);
         assertThatThrownBy(() -> waiting.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(Exception.class);
 
         gate.countDown();

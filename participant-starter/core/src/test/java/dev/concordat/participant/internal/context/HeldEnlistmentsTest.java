@@ -23,7 +23,7 @@ class HeldEnlistmentsTest {
             System::nanoTime);
 
     private void enlist(String name) {
-        scope.addEnlistment(new HeldEnlistment() {
+        scope.enlistments().add(new HeldEnlistment() {
             @Override
             public VoteResult vote() {
                 return new VoteResult(new BranchId(name), Vote.PREPARED, null);
@@ -41,11 +41,11 @@ class HeldEnlistmentsTest {
         enlist("1");
         enlist("2");
 
-        assertThat(scope.prepareEnlistments())
+        assertThat(scope.enlistments().prepareAll())
                 .extracting(voteResult -> voteResult.branch().value())
                 .containsExactly("2", "1");
-        assertThat(scope.prepareEnlistments()).isEmpty();
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        assertThat(scope.enlistments().prepareAll()).isEmpty();
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         assertThat(ends).isEmpty();
     }
 
@@ -54,19 +54,19 @@ class HeldEnlistmentsTest {
         enlist("1");
         enlist("2");
 
-        scope.endEnlistments(HeldEnlistment.Outcome.ABORTED);
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
 
         assertThat(ends).containsExactly("2 ABORTED", "1 ABORTED");
     }
 
     @Test
     void scopeRemembersThatItsContextWasPropagated() {
-        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
         BranchScope.Binding binding = scope.bind();
         ContextSnapshot.capture().orElseThrow().drop();
         binding.close();
 
-        assertThat(scope.wasPropagated()).isTrue();
+        assertThat(scope.tasks().wasAnySubmitted()).isTrue();
     }
 }

@@ -247,9 +247,12 @@ class LocalTransactionsTest {
 
     private static void called(Vote vote) {
         BranchRegistry registry = BranchScope.current().orElseThrow().branches();
-        BranchId call = registry.openCall();
-        registry.recordResponse(
-                call, new BranchesHeader(List.of(new BranchesHeader.Entry(call, new ParticipantName("hotel"), vote))));
+        BranchId call = registry.calls().open();
+        registry.calls()
+                .recordResponse(
+                        call,
+                        new BranchesHeader(
+                                List.of(new BranchesHeader.Entry(call, new ParticipantName("hotel"), vote))));
     }
 
     @Test

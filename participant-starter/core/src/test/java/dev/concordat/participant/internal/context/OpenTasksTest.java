@@ -35,14 +35,14 @@ class OpenTasksTest {
         ContextSnapshot.capture();
         now.addAndGet(100);
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(abortCause()).isEqualTo("unfinished-work");
     }
 
     @Test
     void taskSubmittedAfterTheWaitIsNotCountedAndCannotStart() {
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         ContextSnapshot late = ContextSnapshot.capture().orElseThrow();
 
         assertThat(late.start()).isFalse();
@@ -64,19 +64,19 @@ class OpenTasksTest {
         ContextSnapshot.capture().orElseThrow().watch(new CompletableFuture<>());
         now.addAndGet(100);
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(abortCause()).isEqualTo("unfinished-work");
     }
 
     @Test
     void anotherThreadCanQueryTheScopeAfterTheWait() throws Exception {
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
-        assertThat(CompletableFuture.supplyAsync(scope::wasPropagated).get(20, TimeUnit.SECONDS))
+        assertThat(CompletableFuture.supplyAsync(scope.tasks()::wasAnySubmitted).get(20, TimeUnit.SECONDS))
                 .isFalse();
-        assertThat(scope.wasPropagated()).isFalse();
-        assertThat(CompletableFuture.supplyAsync(scope::wasPropagated).get(20, TimeUnit.SECONDS))
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
+        assertThat(CompletableFuture.supplyAsync(scope.tasks()::wasAnySubmitted).get(20, TimeUnit.SECONDS))
                 .isFalse();
     }
 }

@@ -47,12 +47,12 @@ class PropagatingExecutorTest {
         List<Optional<BranchScope>> strayScope = new ArrayList<>();
         Runnable later = PropagatingExecutor.wrapScheduled(() -> {
             seen.add(BranchScope.current());
-            strayScope.add(BranchScope.strayThreadOrigin());
+            strayScope.add(ThreadBinding.strayThreadOrigin());
         });
         BranchScope.Binding elsewhere = BranchScope.bindNone();
 
         later.run();
-        assertThat(BranchScope.strayThreadOrigin()).isEmpty();
+        assertThat(ThreadBinding.strayThreadOrigin()).isEmpty();
         scope.branches().seal();
         later.run();
 

@@ -37,10 +37,10 @@ class StrayThreadTest {
     @Test
     void threadStartedInAScopeWithoutTheContextIsStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
-            assertThat(onNewThread(BranchScope::strayThreadOrigin)).containsSame(scope);
-            assertThat(onNewThread(() -> onNewThread(BranchScope::strayThreadOrigin)))
+            assertThat(onNewThread(ThreadBinding::strayThreadOrigin)).containsSame(scope);
+            assertThat(onNewThread(() -> onNewThread(ThreadBinding::strayThreadOrigin)))
                     .containsSame(scope);
-            assertThat(BranchScope.strayThreadOrigin()).isEmpty();
+            assertThat(ThreadBinding.strayThreadOrigin()).isEmpty();
         }
     }
 
@@ -66,7 +66,7 @@ class StrayThreadTest {
             Optional<BranchScope> strayScope = onNewThread(() -> {
                 try (BranchScope.Binding carried = scope.bind()) {
                     Guards.WRITES.rejectStrayThread();
-                    return BranchScope.strayThreadOrigin();
+                    return ThreadBinding.strayThreadOrigin();
                 }
             });
             assertThat(strayScope).isEmpty();
@@ -77,20 +77,20 @@ class StrayThreadTest {
     void threadStartedWhileTheScopeIsSuspendedIsNotStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind();
                 BranchScope.Binding aside = BranchScope.bindNone()) {
-            assertThat(onNewThread(BranchScope::strayThreadOrigin)).isEmpty();
+            assertThat(onNewThread(ThreadBinding::strayThreadOrigin)).isEmpty();
         }
     }
 
     @Test
     void pooledThreadIsStrayOnlyWhileItsOriginalScopeIsOpen() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
-            assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).containsSame(scope);
+            assertThat(pool.submit(ThreadBinding::strayThreadOrigin).get()).containsSame(scope);
         }
-        assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).containsSame(scope);
+        assertThat(pool.submit(ThreadBinding::strayThreadOrigin).get()).containsSame(scope);
 
         scope.branches().seal();
 
-        assertThat(pool.submit(BranchScope::strayThreadOrigin).get()).isEmpty();
+        assertThat(pool.submit(ThreadBinding::strayThreadOrigin).get()).isEmpty();
     }
 
     @Test
@@ -100,7 +100,7 @@ class StrayThreadTest {
                     return "";
                 }))
                 .doesNotThrowAnyException();
-        assertThat(BranchScope.strayThreadOrigin()).isEmpty();
+        assertThat(ThreadBinding.strayThreadOrigin()).isEmpty();
     }
 
     private static <T> T onNewThread(Callable<T> work) throws Exception {

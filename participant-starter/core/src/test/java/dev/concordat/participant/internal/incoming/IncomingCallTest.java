@@ -45,7 +45,7 @@ class IncomingCallTest {
     IncomingCallTest() {
         log.start();
         ((Logger) LoggerFactory.getLogger(IncomingCall.class)).addAppender(log);
-        scope.addEnlistment(new HeldEnlistment() {
+        scope.enlistments().add(new HeldEnlistment() {
             @Override
             public VoteResult vote() {
                 throw new IllegalStateException("nobody asks");
@@ -79,7 +79,7 @@ class IncomingCallTest {
     }
 
     private void prepare() {
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
     }
 
     private static List<String> votes(BranchesHeader header) {
@@ -157,8 +157,8 @@ class IncomingCallTest {
 
     @Test
     void refusalForRolledBackWorkIncludesTheFailure() {
-        BranchId local = registry.openLocal();
-        registry.recordRollback(local, new LocalWork("Accounts.debit", false));
+        BranchId local = registry.local().open();
+        registry.local().recordRollback(local, new LocalWork("Accounts.debit", false));
 
         assertThat(response.finish(false, 200, "java.lang.IllegalStateException: no money")
                         .format())
@@ -185,7 +185,7 @@ class IncomingCallTest {
 
     @Test
     void aRedirectThatLosesNothingMayBeSent() {
-        registry.recordVote(registry.openLocal(), Vote.READ_ONLY);
+        registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
 
         assertThat(response.mustNotRedirect(302)).isFalse();
     }

@@ -60,7 +60,7 @@ class AbortRetriesTest {
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(GlobalTransactionOptions.DEFAULTS);
-        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
         return scope;
     }
 

@@ -79,11 +79,11 @@ class CompletionTest {
         private final @Nullable String detail;
 
         Held(BranchScope scope, Vote vote, @Nullable String detail) {
-            this.branch = scope.branches().openLocal();
+            this.branch = scope.branches().local().open();
             this.vote = vote;
             this.detail = detail;
-            scope.branches().recordJoin(branch, branch, "travel-0", LocalWork.UNKNOWN);
-            scope.addEnlistment(this);
+            scope.branches().local().recordJoin(branch, branch, "travel-0", LocalWork.UNKNOWN);
+            scope.enlistments().add(this);
         }
 
         @Override
@@ -183,7 +183,7 @@ class CompletionTest {
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(OPTIONS);
-        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
         return scope;
     }
 }

@@ -72,7 +72,7 @@ class CoordinatedTransactionTemplateTest {
     /** Has the effect of a local transaction that prepares. */
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
     }
 
     private List<String> requests() {
@@ -133,7 +133,7 @@ class CoordinatedTransactionTemplateTest {
     @Test
     void failureCarriesTheScopesHint() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
-                    BranchScope.current().orElseThrow().setHint("its own rows are prepared");
+                    BranchScope.current().orElseThrow().setFailureHint("its own rows are prepared");
                     throw new IllegalStateException("failed");
                 }))
                 .satisfies(thrown ->

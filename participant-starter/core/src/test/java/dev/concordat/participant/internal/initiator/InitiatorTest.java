@@ -69,7 +69,7 @@ class InitiatorTest {
     }
 
     private static BranchScope prepared(BranchScope scope) {
-        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
         return scope;
     }
 
@@ -229,8 +229,9 @@ class InitiatorTest {
     void abortsTheBranchesOfFailedCallsAndCompletes() {
         BranchScope scope = initiator.begin(OPTIONS);
         scope.branches()
+                .calls()
                 .recordErrorResponse(
-                        scope.branches().openCall(),
+                        scope.branches().calls().open(),
                         BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
 
         initiator.complete(scope);

@@ -22,7 +22,7 @@ class SelfConflictHintTest {
 
     @Test
     void misleadingFailureIsReplaced() {
-        scope.setHint("it has prepared that row itself");
+        scope.setFailureHint("it has prepared that row itself");
         OptimisticLockingFailureException misleading = new OptimisticLockingFailureException("another was faster");
 
         assertThatThrownBy(() -> SelfConflictHint.explain(scope, misleading))
@@ -33,7 +33,7 @@ class SelfConflictHintTest {
 
     @Test
     void otherFailureGetsTheHintAsASuppressedException() {
-        scope.setHint("it has prepared that row itself");
+        scope.setFailureHint("it has prepared that row itself");
         IllegalStateException failure = new IllegalStateException("not found");
 
         SelfConflictHint.explain(scope, failure);
@@ -45,7 +45,7 @@ class SelfConflictHintTest {
     void addsNothingWithoutAHintOrToARefusal() {
         OptimisticLockingFailureException failure = new OptimisticLockingFailureException("another was faster");
         SelfConflictHint.explain(scope, failure);
-        scope.setHint("it has prepared that row itself");
+        scope.setFailureHint("it has prepared that row itself");
         BranchRefusedException refused = new BranchRefusedException(scope.transaction(), "refused", null);
         SelfConflictHint.explain(scope, refused);
 

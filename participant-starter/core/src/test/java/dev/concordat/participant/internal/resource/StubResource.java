@@ -5,6 +5,9 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
 
 /** A test resource that handles all three orders in one method. */
 public interface StubResource extends DefaultResource {
@@ -13,17 +16,20 @@ public interface StubResource extends DefaultResource {
 
     @Override
     default VoteOutcome vote(BranchKey branch) {
-        return execute(Order.PREPARE, branch).asVote();
+        OrderResult response = execute(Order.PREPARE, branch);
+        return new VoteOutcome((Vote) response.result(), response.detail());
     }
 
     @Override
     default CommitOutcome commit(BranchKey branch) {
-        return execute(Order.COMMIT, branch).asCommit();
+        OrderResult response = execute(Order.COMMIT, branch);
+        return new CommitOutcome((CommitResult) response.result(), response.detail());
     }
 
     @Override
     default RollbackOutcome rollback(BranchKey branch) {
-        return execute(Order.ABORT, branch).asRollback();
+        OrderResult response = execute(Order.ABORT, branch);
+        return new RollbackOutcome((AbortResult) response.result(), response.detail());
     }
 
     /** Returns a router that sends the orders of all branches here. */

@@ -92,7 +92,7 @@ class AsyncEdgeCasesTest {
             desk.later().cancel(true);
         }
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
 
         assertThat(scope.branches().rollbackCause()).isEmpty();
     }
@@ -104,6 +104,6 @@ class AsyncEdgeCasesTest {
             assertThat(desk.now()).isEqualTo("now");
         }
 
-        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
     }
 }

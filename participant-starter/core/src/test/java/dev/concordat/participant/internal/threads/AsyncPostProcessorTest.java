@@ -102,7 +102,7 @@ class AsyncPostProcessorTest {
             assertThatThrownBy(desk::later).isInstanceOf(RejectedExecutionException.class);
         }
 
-        scope.awaitTasks();
+        scope.tasks().awaitAll();
         assertThat(scope.branches().rollbackCause()).isEmpty();
     }
 

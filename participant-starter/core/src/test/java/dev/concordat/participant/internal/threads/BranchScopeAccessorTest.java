@@ -72,6 +72,6 @@ class BranchScopeAccessorTest {
         other.join();
 
         assertThat(seen).hasValue(scope);
-        assertThat(scope.wasPropagated()).isTrue();
+        assertThat(scope.tasks().wasAnySubmitted()).isTrue();
     }
 }

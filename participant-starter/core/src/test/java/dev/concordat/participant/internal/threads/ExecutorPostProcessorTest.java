@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -88,7 +89,7 @@ class ExecutorPostProcessorTest {
         assertThat(processor.postProcessAfterInitialization(executor, "other")).isSameAs(executor);
 
         assertThat(inScope(executor, BranchScope::current)).containsSame(scope);
-        assertThat(scope.wasPropagated()).isTrue();
+        assertThat(scope.tasks().wasAnySubmitted()).isTrue();
     }
 
     @ParameterizedTest
@@ -103,7 +104,7 @@ class ExecutorPostProcessorTest {
                 }))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(StrayThreadException.class);
-        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
     }
 
     @ParameterizedTest
@@ -126,7 +127,7 @@ class ExecutorPostProcessorTest {
         assertThatThrownBy(() -> task.get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(StrayThreadException.class);
-        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
     }
 
     @ParameterizedTest
@@ -140,11 +141,11 @@ class ExecutorPostProcessorTest {
     void excludedExecutorIsUnchanged(TaskExecutor executor) throws Exception {
         processor.postProcessAfterInitialization(executor, "mine");
 
-        assertThat(inScope(executor, BranchScope::strayThreadOrigin))
+        assertThat(inScope(executor, ThreadBinding::strayThreadOrigin))
                 .as("its writes are not refused")
                 .isEmpty();
         assertThat(inScope(executor, BranchScope::current)).isEmpty();
-        assertThat(scope.wasPropagated()).isFalse();
+        assertThat(scope.tasks().wasAnySubmitted()).isFalse();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class SchedulersTest {
 
     private static Optional<BranchScope> strayed(TaskScheduler scheduler) throws Exception {
         CompletableFuture<Optional<BranchScope>> seen = new CompletableFuture<>();
-        var unused = scheduler.schedule(() -> seen.complete(BranchScope.strayThreadOrigin()), Instant.now());
+        var unused = scheduler.schedule(() -> seen.complete(ThreadBinding.strayThreadOrigin()), Instant.now());
         return seen.get(20, TimeUnit.SECONDS);
     }
 

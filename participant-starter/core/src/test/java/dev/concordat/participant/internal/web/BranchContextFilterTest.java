@@ -49,7 +49,7 @@ class BranchContextFilterTest {
 
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.branches().recordVote(scope.branches().openLocal(), Vote.PREPARED);
+        scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
     }
 
     private @Nullable String branches() {
@@ -257,7 +257,9 @@ class BranchContextFilterTest {
     void refusalForRolledBackWorkIncludesTheHandledException() throws Exception {
         serve(HEADER, (received, response) -> {
             BranchScope scope = BranchScope.current().orElseThrow();
-            scope.branches().recordRollback(scope.branches().openLocal(), new LocalWork("Accounts.debit", false));
+            scope.branches()
+                    .local()
+                    .recordRollback(scope.branches().local().open(), new LocalWork("Accounts.debit", false));
             received.setAttribute(
                     "org.springframework.web.servlet.DispatcherServlet.EXCEPTION",
                     new IllegalStateException("no money"));

@@ -54,7 +54,7 @@ class BranchesAsyncContextTest {
 
     @Test
     void aCompletionSendsTheVotesAndTheBodyFirst() throws IOException {
-        registry.recordVote(registry.openLocal(), Vote.PREPARED);
+        registry.local().recordVote(registry.local().open(), Vote.PREPARED);
         branches.getWriter().write("done");
         Mockito.doAnswer(call ->
                         assertThat(response.getHeader(BranchesHeader.NAME)).contains("prepared"))

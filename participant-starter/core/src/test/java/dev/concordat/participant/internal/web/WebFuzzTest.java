@@ -116,7 +116,8 @@ class WebFuzzTest {
     /** Builds the gid that a local transaction of the call needs, which includes the remaining timeout. */
     private static boolean worked() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        BranchKey key = new BranchKey(scope.transaction(), scope.branches().openLocal());
+        BranchKey key =
+                new BranchKey(scope.transaction(), scope.branches().local().open());
         Gid.Owner owner = new Gid.Owner("c", BANK);
         Gid gid = new Gid(owner, key, Duration.ofMillis(scope.timeLeft().toMillis()));
         assertThat(Gid.parse(owner, gid.format())).contains(gid);

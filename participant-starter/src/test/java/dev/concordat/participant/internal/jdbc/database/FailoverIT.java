@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.PooledService;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
@@ -97,7 +98,11 @@ class FailoverIT {
     private void awaitResult(Order order, BranchKey key, Object result) {
         await().atMost(LIMIT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
-                .until(() -> fixture.resource().execute(order, key).result(), result::equals);
+                .until(
+                        () -> ResourceRouter.forSingleResource(fixture.resource())
+                                .execute(order, key)
+                                .result(),
+                        result::equals);
     }
 
     @Test
@@ -111,7 +116,7 @@ class FailoverIT {
 
             assertThat(fixture.prepared()).hasSize(1);
             assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
-            assertThatThrownBy(() -> fixture.resource().execute(Order.PREPARE, fixture.key("1")))
+            assertThatThrownBy(() -> fixture.resource().vote(fixture.key("1")))
                     .hasMessageContaining("synchronous standby");
         });
 
@@ -141,11 +146,11 @@ class FailoverIT {
 
         withStandbyStopped(() -> {
             CompletableFuture<Void> interrupted = interruptTheWait("pg_cancel_backend");
-            assertThat(fixture.resource().execute(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+            assertThat(fixture.resource().commit(key).result()).isEqualTo(CommitResult.RETRY);
             interrupted.join();
 
             assertThat(fixture.notes()).contains("committed");
-            assertThat(fixture.resource().execute(Order.COMMIT, key).result()).isEqualTo(CommitResult.RETRY);
+            assertThat(fixture.resource().commit(key).result()).isEqualTo(CommitResult.RETRY);
         });
 
         awaitResult(Order.COMMIT, key, CommitResult.DONE);

@@ -7,6 +7,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -67,10 +68,8 @@ class RolesIT {
     }
 
     private void commits() {
-        assertThat(fixture.resource().execute(Order.COMMIT, fixture.key("1")).result())
-                .isEqualTo(CommitResult.DONE);
-        assertThat(fixture.resource().execute(Order.COMMIT, fixture.key("1")).result())
-                .isEqualTo(CommitResult.DONE);
+        assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
+        assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
         assertThat(fixture.prepared()).isEmpty();
     }
 
@@ -118,11 +117,7 @@ class RolesIT {
         }
 
         assertThat(fixture.query("select owner from pg_prepared_xacts")).containsExactly("postgres");
-        assertThat(superuser
-                        .resource()
-                        .execute(Order.COMMIT, superuser.key("1"))
-                        .result())
-                .isEqualTo(CommitResult.DONE);
+        assertThat(superuser.resource().commit(superuser.key("1")).result()).isEqualTo(CommitResult.DONE);
     }
 
     @Test
@@ -163,7 +158,7 @@ class RolesIT {
     @Test
     void tombstoneAppliesUnderAnySearchPath() throws Exception {
         BranchScope.Binding binding = fixture.begin();
-        fixture.resource().execute(Order.ABORT, fixture.key("1"));
+        fixture.resource().rollback(fixture.key("1"));
         try (Connection connection = fixture.connect()) {
             assertThatThrownBy(() -> JdbcFixture.local(connection, local -> {
                         JdbcFixture.execute(local, "set local search_path = tenant_a");
@@ -200,14 +195,15 @@ class RolesIT {
             binding.close();
         }
         for (Order order : new Order[] {Order.COMMIT, Order.ABORT}) {
-            assertThat(fixture.resource().execute(order, rotated.key("1"))).satisfies(response -> {
-                assertThat(response.result()).isIn(CommitResult.RETRY, AbortResult.RETRY);
-                assertThat(response.detail())
-                        .contains("prepared, owner rotated, this service is concordat: GRANT rotated TO concordat");
-            });
+            assertThat(ResourceRouter.forSingleResource(fixture.resource()).execute(order, rotated.key("1")))
+                    .satisfies(response -> {
+                        assertThat(response.result()).isIn(CommitResult.RETRY, AbortResult.RETRY);
+                        assertThat(response.detail())
+                                .contains(
+                                        "prepared, owner rotated, this service is concordat: GRANT rotated TO concordat");
+                    });
         }
-        assertThatThrownBy(() -> fixture.resource().execute(Order.PREPARE, rotated.key("1")))
-                .hasMessageContaining("owner rotated");
+        assertThatThrownBy(() -> fixture.resource().vote(rotated.key("1"))).hasMessageContaining("owner rotated");
         assertThat(fixture.resource().inDoubt()).hasSize(1);
         assertThat(fixture.resource().unfinishable()).singleElement().asString().contains("owner rotated");
     }
@@ -223,10 +219,7 @@ class RolesIT {
         }
         try (Connection connection = admin.connect()) {
             JdbcFixture.execute(connection, "grant rotated to concordat");
-            assertThat(fixture.resource()
-                            .execute(Order.COMMIT, rotated.key("1"))
-                            .result())
-                    .isEqualTo(CommitResult.DONE);
+            assertThat(fixture.resource().commit(rotated.key("1")).result()).isEqualTo(CommitResult.DONE);
             JdbcFixture.execute(connection, "revoke rotated from concordat");
         }
         assertThat(fixture.notes()).containsExactly("x");

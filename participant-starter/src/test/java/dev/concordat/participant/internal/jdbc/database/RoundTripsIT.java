@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.jdbc.CountingProxy;
@@ -52,7 +51,7 @@ class RoundTripsIT {
         pooled = counted.connect();
         another = counted.connect();
         write("warm");
-        fixture.resource().execute(Order.COMMIT, fixture.key("1"));
+        fixture.resource().commit(fixture.key("1"));
         read();
         inBranch(another, connection -> JdbcFixture.execute(connection, "select text from note"));
     }
@@ -106,8 +105,7 @@ class RoundTripsIT {
                 .isEqualTo(7);
 
         wire.reset();
-        assertThat(fixture.resource().execute(Order.COMMIT, fixture.key("1")).result())
-                .isEqualTo(CommitResult.DONE);
+        assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
         assertThat(wire.roundTrips())
                 .as("round trips of phase two: %s", wire.texts())
                 .isEqualTo(1);
@@ -126,7 +124,7 @@ class RoundTripsIT {
         long before = flushes();
         for (int i = 0; i < branches; i++) {
             write("flushed " + i);
-            fixture.resource().execute(Order.COMMIT, fixture.key("1"));
+            fixture.resource().commit(fixture.key("1"));
         }
 
         assertThat(flushes() - before).isBetween(2L * branches, 2L * branches + branches / 2);
@@ -162,17 +160,16 @@ class RoundTripsIT {
         } finally {
             binding.close();
         }
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
 
         wire.reset();
-        assertThat(fixture.resource().execute(Order.PREPARE, fixture.key("1")).result())
-                .isEqualTo(Vote.PREPARED);
+        assertThat(fixture.resource().vote(fixture.key("1")).vote()).isEqualTo(Vote.PREPARED);
         assertThat(wire.roundTrips())
                 .as("round trips of the vote: %s", wire.texts())
                 .isEqualTo(1);
 
         wire.reset();
-        fixture.resource().execute(Order.COMMIT, fixture.key("1"));
+        fixture.resource().commit(fixture.key("1"));
         assertThat(wire.roundTrips())
                 .as("round trips of phase two: %s", wire.texts())
                 .isEqualTo(1);
@@ -205,10 +202,7 @@ class RoundTripsIT {
             inBranch(connection -> JdbcFixture.execute(connection, "select scribble()"));
 
             assertThat(wire.roundTrips()).as("round trips: %s", wire.texts()).isEqualTo(roundTrips);
-            assertThat(fixture.resource()
-                            .execute(Order.COMMIT, fixture.key("1"))
-                            .result())
-                    .isEqualTo(CommitResult.DONE);
+            assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
         }
         assertThat(fixture.query("select text from note where length(text) = 36"))
                 .hasSize(2);

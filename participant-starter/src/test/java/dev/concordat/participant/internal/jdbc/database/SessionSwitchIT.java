@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.SwitchingConnection;
@@ -39,7 +38,7 @@ class SessionSwitchIT {
         binding.close();
         writer.close();
         reader.close();
-        fixture.resource().inDoubt().forEach(branch -> fixture.resource().execute(Order.ABORT, branch.branch()));
+        fixture.resource().inDoubt().forEach(branch -> fixture.resource().rollback(branch.branch()));
     }
 
     @ParameterizedTest
@@ -52,11 +51,9 @@ class SessionSwitchIT {
         JdbcFixture.local(connection, local -> JdbcFixture.execute(local, insert));
 
         assertThat(fixture.notes()).isEmpty();
-        assertThat(fixture.branches().preparedBranches()).hasSize(1);
+        assertThat(fixture.branches().local().prepared()).hasSize(1);
         fixture.resource()
-                .execute(
-                        Order.COMMIT,
-                        fixture.key(fixture.branches().preparedBranches().get(0).value()));
+                .commit(fixture.key(fixture.branches().local().prepared().get(0).value()));
         assertThat(fixture.notes()).containsExactly("a");
     }
 
@@ -103,7 +100,7 @@ class SessionSwitchIT {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("switched to another physical connection");
 
-        assertThat(fixture.branches().preparedBranches()).isEmpty();
+        assertThat(fixture.branches().local().prepared()).isEmpty();
         writer.commit();
         assertThat(fixture.notes()).isEmpty();
     }

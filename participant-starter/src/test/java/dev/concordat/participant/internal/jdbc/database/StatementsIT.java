@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
@@ -295,8 +294,7 @@ class StatementsIT {
     void copyOnTheDriverConnectionIsPrepared() throws Exception {
         fixture.inBranch(connection -> copyIn(connection, "x"));
         assertThat(fixture.prepared()).hasSize(1);
-        assertThat(fixture.resource().execute(Order.COMMIT, fixture.key("1")).result())
-                .isEqualTo(CommitResult.DONE);
+        assertThat(fixture.resource().commit(fixture.key("1")).result()).isEqualTo(CommitResult.DONE);
         assertThat(fixture.notes()).containsExactly("x");
     }
 
@@ -369,7 +367,7 @@ class StatementsIT {
     @Test
     void workAfterItsAbortIsRejectedWithTheReason() throws Exception {
         BranchScope.Binding binding = fixture.begin();
-        fixture.resource().execute(Order.ABORT, fixture.key("1"));
+        fixture.resource().rollback(fixture.key("1"));
         try (Connection connection = fixture.connect()) {
             assertThatThrownBy(() -> JdbcFixture.local(
                             connection, local -> JdbcFixture.execute(local, "insert into note values ('x')")))

@@ -20,6 +20,7 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.Database;
@@ -108,9 +109,9 @@ final class XaFixture implements AutoCloseable {
             outcome = HeldEnlistment.Outcome.KEPT;
         } finally {
             binding.close();
-            scope.endEnlistments(outcome);
+            scope.enlistments().endAll(outcome);
         }
-        return registry.preparedBranches().stream().map(key::withBranch).toList();
+        return registry.local().prepared().stream().map(key::withBranch).toList();
     }
 
     /** Runs a call with one local transaction. */
@@ -128,7 +129,7 @@ final class XaFixture implements AutoCloseable {
     }
 
     Object send(Order order, BranchKey key) {
-        return resource.execute(order, key).result();
+        return ResourceRouter.forSingleResource(resource).execute(order, key).result();
     }
 
     List<BranchKey> inDoubt() {

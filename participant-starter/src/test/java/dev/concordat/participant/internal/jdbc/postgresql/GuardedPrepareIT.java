@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
@@ -113,7 +112,7 @@ class GuardedPrepareIT {
     @Test
     void aTombstoneMakesTheGuardedPrepareFail() throws Exception {
         Gid gid = gid("1");
-        assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+        assertThat(resource.rollback(gid.key()).result()).isEqualTo(AbortResult.DONE);
         try (Connection connection = database.connect()) {
             work(connection);
 
@@ -130,7 +129,7 @@ class GuardedPrepareIT {
         Gid gid = gid("1");
         try (Connection connection = database.connect()) {
             work(connection);
-            assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+            assertThat(resource.rollback(gid.key()).result()).isEqualTo(AbortResult.DONE);
 
             assertThatThrownBy(() -> prepare(connection, gid)).isInstanceOf(SQLException.class);
             connection.rollback();
@@ -145,11 +144,11 @@ class GuardedPrepareIT {
             work(connection);
             statement.execute(FENCE.insertWork(OWNER, gid.key()));
 
-            assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.RETRY);
+            assertThat(resource.rollback(gid.key()).result()).isEqualTo(AbortResult.RETRY);
 
             statement.execute("prepare transaction '" + gid.format() + "'");
         }
-        assertThat(resource.execute(Order.ABORT, gid.key()).result()).isEqualTo(AbortResult.DONE);
+        assertThat(resource.rollback(gid.key()).result()).isEqualTo(AbortResult.DONE);
         assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
     }
 
@@ -167,7 +166,7 @@ class GuardedPrepareIT {
             assertThat(waiting.timeout()).isEqualTo(Duration.ofSeconds(30));
             assertThat(waiting.isExpired()).isFalse();
         });
-        resource.execute(Order.ABORT, gid.key());
+        resource.rollback(gid.key());
     }
 
     @Test
@@ -180,12 +179,11 @@ class GuardedPrepareIT {
                     work(connection);
                     prepare(connection, gid);
                 }
-                Callable<Object> commit =
-                        () -> resource.execute(Order.COMMIT, gid.key()).result();
+                Callable<Object> commit = () -> resource.commit(gid.key()).result();
                 for (Future<Object> response : replicas.invokeAll(List.of(commit, commit, commit, commit))) {
                     assertThat(response.get()).isIn(CommitResult.DONE, CommitResult.RETRY);
                 }
-                assertThat(resource.execute(Order.COMMIT, gid.key()).result()).isEqualTo(CommitResult.DONE);
+                assertThat(resource.commit(gid.key()).result()).isEqualTo(CommitResult.DONE);
             }
         } finally {
             replicas.shutdownNow();
@@ -212,12 +210,11 @@ class GuardedPrepareIT {
                         }
                     }
                 });
-                Future<Object> aborted = pool.submit((Callable<Object>)
-                        () -> resource.execute(Order.ABORT, gid.key()).result());
+                Future<Object> aborted = pool.submit(
+                        (Callable<Object>) () -> resource.rollback(gid.key()).result());
                 prepared.get();
                 if (aborted.get() == AbortResult.RETRY) {
-                    assertThat(resource.execute(Order.ABORT, gid.key()).result())
-                            .isEqualTo(AbortResult.DONE);
+                    assertThat(resource.rollback(gid.key()).result()).isEqualTo(AbortResult.DONE);
                 }
                 assertThat(JdbcFixture.isPrepared(resource, gid)).isFalse();
             }

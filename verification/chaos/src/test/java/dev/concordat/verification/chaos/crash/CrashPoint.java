@@ -45,7 +45,7 @@ enum CrashPoint {
     P1_BEFORE_THE_WORK(BANK_B, CARRIED, Locations.OPEN, "AT EXIT", "$1", ""),
     P2_WORKED_AND_NOT_PREPARED(BANK_B, CARRIED, Locations.PREPARE, "AT ENTRY", "$1", ""),
     P4_PREPARED_AND_NOT_VOTED(BANK_B, CARRIED, Locations.PREPARE, "AT EXIT", "$1", ""),
-    P4_VOTE_REQUESTED(BANK_B, BEGUN, Locations.ORDER, "AT ENTRY", "$1", "PREPARE"),
+    P4_VOTE_REQUESTED(BANK_B, BEGUN, Locations.VOTE, "AT ENTRY", "$1", ""),
     P5_ORDER_POLLED_AND_NOT_EXECUTED(BANK_B, CARRIED, Locations.EXECUTE, "AT ENTRY", "$1", "action=commit"),
     P5_COMMIT_RECEIVED(BANK_B, CARRIED, Locations.COMMIT, "AT ENTRY", "$1", ""),
     P6_COMMITTED_AND_NOT_ACKNOWLEDGED(BANK_B, CARRIED, Locations.COMMIT, "AT EXIT", "$1", ""),
@@ -188,7 +188,7 @@ enum CrashPoint {
         static final String FOLLOWER_RESPONSE = COORDINATOR + "log.raft.DurableAppends\nMETHOD requireDurable";
         static final String OPEN = PARTICIPANT + "internal.jdbc.branch.BranchTransaction\nMETHOD assignId";
         static final String PREPARE = PARTICIPANT + "internal.jdbc.postgresql.PostgresBranch\nMETHOD prepare";
-        static final String ORDER = PARTICIPANT + "internal.jdbc.database.JdbcResource\nMETHOD execute";
+        static final String VOTE = PARTICIPANT + "internal.jdbc.database.JdbcResource\nMETHOD vote";
         static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
         static final String ROLL_BACK = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD rollBack";
         static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD writeTombstone";

@@ -54,7 +54,7 @@ class NegativeControlsIT {
                         CLASS dev.concordat.participant.internal.branch.PhaseTwoPlan
                         METHOD onFenceLookup
                         AT ENTRY
-                        IF $1 == null AND $0.order == dev.concordat.participant.branch.Order.ABORT
+                        IF $1 == null AND $0.type().order() == dev.concordat.participant.branch.Order.ABORT
                         DO $1 = dev.concordat.participant.internal.branch.FenceKind.TOMBSTONE
                         ENDRULE
                         """),
@@ -94,7 +94,7 @@ class NegativeControlsIT {
                         CLASS dev.concordat.participant.internal.branch.PhaseTwoPlan
                         METHOD onFenceLookup
                         AT ENTRY
-                        IF $1 == null AND $0.order == dev.concordat.participant.branch.Order.COMMIT
+                        IF $1 == null AND $0.type().order() == dev.concordat.participant.branch.Order.COMMIT
                         DO $1 = dev.concordat.participant.internal.branch.FenceKind.WORK
                         ENDRULE
                         """),

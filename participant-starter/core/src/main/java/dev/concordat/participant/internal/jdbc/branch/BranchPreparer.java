@@ -158,7 +158,7 @@ public final class BranchPreparer implements OpenBranch.VoteContext {
     }
 
     @Override
-    public void onTrialRolledBack(Gid gid) {
+    public void onTrialPrepareRolledBack(Gid gid) {
         branches.releaseSlot(gid.format(), false);
     }
 

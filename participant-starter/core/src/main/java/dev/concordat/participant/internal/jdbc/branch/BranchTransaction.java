@@ -49,7 +49,8 @@ public final class BranchTransaction {
         this.location = location;
         this.callerKey = location.tag() == null
                 ? null
-                : registry.callerAssignedId(start.key().branch(), location.tag())
+                : registry.local()
+                        .callerAssignedId(start.key().branch(), location.tag())
                         .map(start.key()::withBranch)
                         .orElse(null);
         this.openBranch = location.branches().store().open(start);
@@ -59,7 +60,7 @@ public final class BranchTransaction {
 
     /** Assigns a branch id to the local transaction that begins in this scope. */
     public static BranchId assignId(BranchRegistry registry, @Nullable String tag) {
-        return tag == null ? registry.openLocal() : registry.openLocalIn(tag);
+        return tag == null ? registry.local().open() : registry.local().openIn(tag);
     }
 
     public BranchKey key() {

@@ -41,7 +41,9 @@ public final class EarlyPrepareBranch extends LocalBranch {
             transaction.openBranch().begin(connection);
         } catch (SQLException | RuntimeException e) {
             transaction.onEnd();
-            scope.branches().recordVote(id, Vote.REFUSED, LocalWorkResolver.current(), "it could not be started: " + e);
+            scope.branches()
+                    .local()
+                    .recordVote(id, Vote.REFUSED, LocalWorkResolver.current(), "it could not be started: " + e);
             throw e;
         }
         return new EarlyPrepareBranch(scope, id, transaction, connection, callbacks);
@@ -74,7 +76,9 @@ public final class EarlyPrepareBranch extends LocalBranch {
             markEndedExternally();
         }
         LocalWork work = LocalWorkResolver.current();
-        scope().branches().recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());
+        scope().branches()
+                .local()
+                .recordVote(id(), result.vote(), work, "it could not be prepared: " + result.failure());
         if (result.vote() != Vote.PREPARED) {
             rethrow(result.failure());
             return;
@@ -94,7 +98,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
 
     @Override
     public void rollBack() throws SQLException {
-        transaction().describeSelfConflict().ifPresent(scope()::setHint);
+        transaction().describeSelfConflict().ifPresent(scope()::setFailureHint);
         try {
             transaction().openBranch().rollBack(connection);
         } finally {
@@ -116,7 +120,7 @@ public final class EarlyPrepareBranch extends LocalBranch {
                     transaction().openBranch().rollBack(connection);
                 } finally {
                     transaction().onEnd();
-                    scope().branches().recordReadOnlyClose(id());
+                    scope().branches().local().recordReadOnlyClose(id());
                 }
             }
         }

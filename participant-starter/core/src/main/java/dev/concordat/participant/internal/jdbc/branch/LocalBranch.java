@@ -109,7 +109,7 @@ public abstract class LocalBranch {
     public BranchRefusedException onEndedExternally() {
         transaction.onEnd();
         markEndedExternally();
-        scope.branches().recordVote(id, Vote.REFUSED);
+        scope.branches().local().recordVote(id, Vote.REFUSED);
         return Refusals.endedExternally(key());
     }
 
@@ -120,7 +120,7 @@ public abstract class LocalBranch {
     }
 
     public final void recordRollback() {
-        scope.branches().recordRollback(id, LocalWorkResolver.current());
+        scope.branches().local().recordRollback(id, LocalWorkResolver.current());
     }
 
     /** Rethrows the failure, if any, of the operation that the application requested. */

@@ -108,7 +108,7 @@ public final class BranchEnlistment {
         try {
             return open(scope, connection, driver, applicationConnection);
         } catch (BranchRefusedException refused) {
-            scope.branches().recordRefusal();
+            scope.branches().local().recordRefusedEnlistment();
             throw refused;
         }
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
@@ -31,7 +32,7 @@ final class UnenlistedWork {
     void applyWritePolicy() throws SQLException {
         if (BranchScope.current().isPresent()
                 || !(enlistment.outsideWrites().areRefused()
-                        || BranchScope.strayThreadOrigin().isPresent())) {
+                        || ThreadBinding.strayThreadOrigin().isPresent())) {
             guard.disable();
         } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
             guard.enable();

@@ -3,8 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.internal.branch.Conversation.Call;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
-import dev.concordat.participant.internal.resource.OrderResult;
-import dev.concordat.protocol.Vote;
+import dev.concordat.participant.spi.VoteOutcome;
 import org.jspecify.annotations.Nullable;
 
 /** The enlistment of one call in a held transaction. */
@@ -64,7 +63,7 @@ final class CallEnlistment implements HeldEnlistment {
     public VoteResult vote() {
         held.leave(this, Outcome.KEPT);
         scope.onePhase().ifPresent(state -> held.transaction().allowOnePhase(state));
-        OrderResult result = held.vote();
-        return new VoteResult(held.key().branch(), (Vote) result.result(), result.detail());
+        VoteOutcome result = held.vote();
+        return new VoteResult(held.key().branch(), result.vote(), result.detail());
     }
 }

@@ -82,7 +82,7 @@ final class ConversationLock {
                 if (enlistment == null && tryEnter(call)) {
                     enlistment = factory.apply(call);
                     enlistments.put(scope, enlistment);
-                    scope.addEnlistment(enlistment);
+                    scope.enlistments().add(enlistment);
                     activeWork.addLast(work);
                     return enlistment;
                 }

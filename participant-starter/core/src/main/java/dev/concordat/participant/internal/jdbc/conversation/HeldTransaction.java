@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -272,15 +272,15 @@ final class HeldTransaction {
     }
 
     /** Returns the vote, which is the same for every request. */
-    OrderResult vote() {
+    VoteOutcome vote() {
         voteLock.lock();
         try {
             VoteAction action = conversationLock.requestVote();
             if (action instanceof VoteAction.Voted previous) {
-                return new OrderResult(previous.vote(), null);
+                return new VoteOutcome(previous.vote(), null);
             }
-            OrderResult result = execute(action);
-            Vote vote = (Vote) result.result();
+            VoteOutcome result = execute(action);
+            Vote vote = result.vote();
             conversationLock.recordVote(vote);
             manager.onEnd(this, vote, deferred(), "it has voted already");
             return result;
@@ -289,10 +289,10 @@ final class HeldTransaction {
         }
     }
 
-    private OrderResult execute(VoteAction action) {
+    private VoteOutcome execute(VoteAction action) {
         if (action instanceof VoteAction.RollBack refusal) {
             heldConnection.rollBack();
-            return new OrderResult(Vote.REFUSED, refusal.reason());
+            return new VoteOutcome(Vote.REFUSED, refusal.reason());
         }
         if (action instanceof VoteAction.PrepareTransaction) {
             return prepare();
@@ -300,12 +300,12 @@ final class HeldTransaction {
         throw new IllegalStateException("nothing to be carried out: " + action);
     }
 
-    private OrderResult prepare() {
+    private VoteOutcome prepare() {
         heldConnection.lock();
         try {
             BranchPreparer.Result result = transaction.vote(heldConnection.connection(), timeLeft());
             heldConnection.release();
-            return new OrderResult(
+            return new VoteOutcome(
                     result.vote(),
                     result.vote() == Vote.REFUSED ? "it could not be prepared: " + result.failure() : null);
         } finally {

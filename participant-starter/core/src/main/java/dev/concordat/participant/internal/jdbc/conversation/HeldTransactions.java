@@ -8,8 +8,8 @@ import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
-import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -122,11 +122,11 @@ public final class HeldTransactions implements AutoCloseable {
                 return work;
             } catch (SQLException | RuntimeException e) {
                 if (!held.isRestartable()) {
-                    scope.branches().recordVote(work.id(), Vote.REFUSED);
+                    scope.branches().local().recordVote(work.id(), Vote.REFUSED);
                     throw e;
                 }
                 // The call that began the held transaction rolled it back while this work waited, so no work is lost.
-                scope.branches().recordRollback(work.id(), NOT_BEGUN);
+                scope.branches().local().recordRollback(work.id(), NOT_BEGUN);
             }
         }
     }
@@ -164,7 +164,7 @@ public final class HeldTransactions implements AutoCloseable {
             held.begin(work);
         } catch (SQLException | RuntimeException e) {
             held.abort("it could not be started: " + e.getMessage());
-            scope.branches().recordVote(work.id(), Vote.REFUSED);
+            scope.branches().local().recordVote(work.id(), Vote.REFUSED);
             throw e;
         }
         return work;
@@ -249,11 +249,11 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
-    public Optional<OrderResult> vote(BranchKey key) {
+    public Optional<VoteOutcome> vote(BranchKey key) {
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
                 ? Optional.of(held.get().vote())
-                : votes.get(key).map(castVote -> new OrderResult(castVote.vote(), null));
+                : votes.get(key).map(castVote -> new VoteOutcome(castVote.vote(), null));
     }
 
     /** Rolls back the branch if it is still held open, which is the only option after the decision. */

@@ -161,7 +161,7 @@ public final class HeldWork extends LocalBranch {
     @Override
     public BranchRefusedException onEndedExternally() {
         if (held.hasEnded()) {
-            scope().branches().recordVote(id(), Vote.REFUSED);
+            scope().branches().local().recordVote(id(), Vote.REFUSED);
             return held.refusal();
         }
         held.abort("it was ended by SQL");
@@ -176,17 +176,18 @@ public final class HeldWork extends LocalBranch {
         } catch (SQLException | RuntimeException e) {
             onRollback();
             scope().branches()
+                    .local()
                     .recordVote(id(), Vote.REFUSED, LocalWorkResolver.current(), "it could not be kept: " + e);
             throw e;
         }
-        scope().branches().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
+        scope().branches().local().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
         held.deferCallbacks(this);
         scope().saga().ifPresent(saga -> saga.guard(key().branch()));
     }
 
     @Override
     public void rollBack() throws SQLException {
-        transaction().describeSelfConflict().ifPresent(scope()::setHint);
+        transaction().describeSelfConflict().ifPresent(scope()::setFailureHint);
         closeStatements();
         try {
             onRollback();

@@ -2,27 +2,33 @@ package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.OrderRouting;
 import dev.concordat.participant.internal.branch.OrderRouting.Route;
-import dev.concordat.participant.internal.resource.OrderResult;
-import dev.concordat.protocol.CommitResult;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Uses {@link OrderRouting} to find the database of a branch whose id does not identify it. */
+/** Executes one order in the database that has the branch. If there are several candidates, {@link OrderRouting} finds it. */
 final class BranchSearch {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchSearch.class);
 
-    private BranchSearch() {}
+    private final List<ParticipatingDatabase> candidates;
+    private final BranchKey key;
+
+    BranchSearch(List<ParticipatingDatabase> entries, BranchKey key) {
+        this.candidates = onePerDatabase(entries, key);
+        this.key = key;
+    }
 
     /**
      * Selects one entry per database. Of several roles in one database, it prefers the prepared transaction's owner.
@@ -54,45 +60,76 @@ final class BranchSearch {
         return roles.get(0);
     }
 
-    /**
-     * Executes an order in the candidate database that has the branch. {@code mayBeElsewhere} means that the branch may be
-     * in none of the candidates.
-     */
-    static OrderResult execute(
-            Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean mayBeElsewhere) {
-        List<Optional<BranchEvidence>> found = new ArrayList<>();
-        if (order != Order.ABORT) {
-            candidates.forEach(database -> found.add(readEvidence(database, key)));
-        }
-        if (mayBeElsewhere) {
-            found.add(Optional.empty());
-        }
-        Route route = OrderRouting.route(order, found);
+    VoteOutcome vote(boolean mayBeElsewhere) {
+        Route route = route(Order.PREPARE, mayBeElsewhere);
         if (route instanceof Route.ToOne single) {
-            return candidates.get(single.position()).resource().execute(order, key);
-        }
-        if (route instanceof Route.Resolved resolved) {
-            return new OrderResult(resolved.result().result(), resolved.result().detail());
+            return resource(single).vote(key);
         }
         if (route instanceof Route.Retry retry) {
-            return retry(order, retry.reason());
+            throw new IllegalStateException(retry.reason());
         }
-        List<BranchAction.@Nullable Result> results = new ArrayList<>();
-        candidates.forEach(database -> results.add(tryExecute(database, order, key)));
-        BranchAction.Result combined = OrderRouting.combine(order, results);
-        return combined == null
-                ? retry(order, "a database that may contain this branch is unreachable")
-                : new OrderResult(combined.result(), combined.detail());
+        return CombinedOutcomes.vote(sendToAll(resource -> resource.vote(key)));
     }
 
-    private static OrderResult retry(Order order, String reason) {
-        if (order == Order.COMMIT) {
-            return new OrderResult(CommitResult.RETRY, reason);
+    CommitOutcome commit(boolean mayBeElsewhere) {
+        Route route = route(Order.COMMIT, mayBeElsewhere);
+        if (route instanceof Route.ToOne single) {
+            return resource(single).commit(key);
         }
-        throw new IllegalStateException(reason);
+        if (route instanceof Route.Resolved resolved) {
+            return new CommitOutcome(
+                    resolved.result().result(), resolved.result().detail());
+        }
+        if (route instanceof Route.Retry retry) {
+            return CommitOutcome.retry(retry.reason());
+        }
+        throw new IllegalStateException("a commit never goes to all databases");
     }
 
-    private static Optional<BranchEvidence> readEvidence(ParticipatingDatabase database, BranchKey key) {
+    RollbackOutcome rollback() {
+        return route(Order.ABORT, false) instanceof Route.ToOne single
+                ? resource(single).rollback(key)
+                : CombinedOutcomes.rollback(sendToAll(resource -> resource.rollback(key)));
+    }
+
+    /** {@code mayBeElsewhere} means that the branch may be in none of the candidates. */
+    private Route route(Order order, boolean mayBeElsewhere) {
+        if (candidates.size() == 1 && !mayBeElsewhere) {
+            return new Route.ToOne(0);
+        }
+        List<Optional<BranchEvidence>> evidence = new ArrayList<>();
+        if (order != Order.ABORT) {
+            for (int position = 0; position < candidates.size(); position++) {
+                if (candidates.get(position).resource().isKnownLocally(key)) {
+                    return new Route.ToOne(position);
+                }
+            }
+            candidates.forEach(database -> evidence.add(readEvidence(database)));
+        }
+        if (mayBeElsewhere) {
+            evidence.add(Optional.empty());
+        }
+        return OrderRouting.route(order, evidence);
+    }
+
+    private JdbcResource resource(Route.ToOne route) {
+        return candidates.get(route.position()).resource();
+    }
+
+    private <T> List<Optional<T>> sendToAll(Function<JdbcResource, T> order) {
+        List<Optional<T>> outcomes = new ArrayList<>();
+        for (ParticipatingDatabase database : candidates) {
+            try {
+                outcomes.add(Optional.of(order.apply(database.resource())));
+            } catch (RuntimeException e) {
+                reportUnreachable(database, e);
+                outcomes.add(Optional.empty());
+            }
+        }
+        return outcomes;
+    }
+
+    private Optional<BranchEvidence> readEvidence(ParticipatingDatabase database) {
         try {
             Optional<BranchEvidence> evidence = Optional.of(database.resource().readEvidence(key));
             database.markReachable();
@@ -100,17 +137,6 @@ final class BranchSearch {
         } catch (RuntimeException e) {
             reportUnreachable(database, e);
             return Optional.empty();
-        }
-    }
-
-    private static BranchAction.@Nullable Result tryExecute(
-            ParticipatingDatabase database, Order order, BranchKey key) {
-        try {
-            OrderResult result = database.resource().execute(order, key);
-            return new BranchAction.Result(result.result(), result.detail());
-        } catch (RuntimeException e) {
-            reportUnreachable(database, e);
-            return null;
         }
     }
 

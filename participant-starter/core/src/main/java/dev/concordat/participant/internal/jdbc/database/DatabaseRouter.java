@@ -1,11 +1,9 @@
 package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OrderRouting;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.resource.DefaultResource;
-import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
@@ -14,7 +12,6 @@ import dev.concordat.protocol.CommitResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +23,16 @@ final class DatabaseRouter implements DefaultResource {
 
     private static final String SHARED_LANE = "several";
 
-    private final List<ParticipatingDatabase> all;
+    private final List<ParticipatingDatabase> databases;
     private final DatabaseTopology databaseTopology;
     private final BooleanSupplier hasPendingDataSources;
 
-    /** {@code all} is the registry's live list. A DataSource is pending until its bean is created. */
+    /** {@code databases} is the registry's live list. A DataSource is pending until its bean is created. */
     DatabaseRouter(
-            List<ParticipatingDatabase> all, DatabaseTopology databaseTopology, BooleanSupplier hasPendingDataSources) {
-        this.all = all;
+            List<ParticipatingDatabase> databases,
+            DatabaseTopology databaseTopology,
+            BooleanSupplier hasPendingDataSources) {
+        this.databases = databases;
         this.databaseTopology = databaseTopology;
         this.hasPendingDataSources = hasPendingDataSources;
     }
@@ -63,19 +62,19 @@ final class DatabaseRouter implements DefaultResource {
 
     @Override
     public VoteOutcome vote(BranchKey key) {
-        return route(Order.PREPARE, key, candidates(key)).asVote();
+        return new BranchSearch(candidates(key), key).vote(mayBeInPendingDataSource(key));
     }
 
     @Override
     public RollbackOutcome rollback(BranchKey key) {
-        return route(Order.ABORT, key, candidates(key)).asRollback();
+        return new BranchSearch(candidates(key), key).rollback();
     }
 
     @Override
     public CommitOutcome commit(BranchKey key) {
         List<ParticipatingDatabase> candidates = candidates(key);
         List<Object> before = Databases.identityKeys(candidates);
-        CommitOutcome outcome = route(Order.COMMIT, key, candidates).asCommit();
+        CommitOutcome outcome = new BranchSearch(candidates, key).commit(mayBeInPendingDataSource(key));
         if (outcome.result() != CommitResult.HAZARD) {
             return outcome;
         }
@@ -89,26 +88,9 @@ final class DatabaseRouter implements DefaultResource {
     /** An unknown tag may be that of a clone whose standby looks like a replica of the other clone. */
     private boolean mayBeOnStandby(BranchKey key) {
         return tagged(key).isEmpty()
-                && all.stream()
+                && databases.stream()
                         .anyMatch(database ->
                                 database.isStandby() && (tagOf(key) != null || !databaseTopology.isReplica(database)));
-    }
-
-    private OrderResult route(Order order, BranchKey key, List<ParticipatingDatabase> entries) {
-        List<ParticipatingDatabase> candidates = BranchSearch.onePerDatabase(entries, key);
-        boolean elsewhere = order != Order.ABORT && mayBeInPendingDataSource(key);
-        if (candidates.size() == 1 && !elsewhere) {
-            return candidates.get(0).resource().execute(order, key);
-        }
-        if (order != Order.ABORT) {
-            Optional<ParticipatingDatabase> prepared = candidates.stream()
-                    .filter(database -> database.resource().isKnownLocally(key))
-                    .findFirst();
-            if (prepared.isPresent()) {
-                return prepared.get().resource().execute(order, key);
-            }
-        }
-        return BranchSearch.execute(order, key, candidates, elsewhere);
     }
 
     /**
@@ -121,7 +103,7 @@ final class DatabaseRouter implements DefaultResource {
 
     @Override
     public void rollBackIfHeld(BranchKey key) {
-        all.forEach(database -> database.resource().rollBackIfHeld(key));
+        databases.forEach(database -> database.resource().rollBackIfHeld(key));
     }
 
     @Override

@@ -1,9 +1,10 @@
 package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
@@ -13,7 +14,6 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
 import dev.concordat.participant.internal.resource.DefaultResource;
-import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
@@ -21,6 +21,8 @@ import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.WireName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,8 +32,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
-/** Finishes the prepared transactions of one database. */
+/** Finishes the prepared transactions of one database. An order may be duplicated, late or concurrent. */
 public final class JdbcResource implements DefaultResource {
 
     private final PreparedBranches branches;
@@ -162,32 +165,24 @@ public final class JdbcResource implements DefaultResource {
 
     @Override
     public VoteOutcome vote(BranchKey key) {
-        return execute(Order.PREPARE, key).asVote();
+        return held.vote(key).orElseGet(() -> {
+            BranchAction.Result<Vote> result = execute(key, new PhaseTwoPlan<>(OrderType.PREPARE, cachedGid(key)));
+            return new VoteOutcome(result.result(), result.detail());
+        });
     }
 
     @Override
     public CommitOutcome commit(BranchKey key) {
-        return execute(Order.COMMIT, key).asCommit();
+        held.abortIfHeld(key, "another execution of it has voted");
+        BranchAction.Result<CommitResult> result = execute(key, new PhaseTwoPlan<>(OrderType.COMMIT, cachedGid(key)));
+        return new CommitOutcome(result.result(), result.detail());
     }
 
     @Override
     public RollbackOutcome rollback(BranchKey key) {
-        return execute(Order.ABORT, key).asRollback();
-    }
-
-    /** Executes an order, which may be duplicated, late or concurrent. An exception implies no outcome. */
-    public OrderResult execute(Order order, BranchKey key) {
-        if (order == Order.PREPARE) {
-            Optional<OrderResult> vote = held.vote(key);
-            if (vote.isPresent()) {
-                return vote.get();
-            }
-        } else {
-            // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
-            held.abortIfHeld(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
-        }
-        return executePlan(
-                order, key, new PhaseTwoPlan(order, branches.gidCache().get(key).orElse(null)));
+        // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
+        held.abortIfHeld(key, "it is aborted");
+        return executeRollback(key, new PhaseTwoPlan<>(OrderType.ABORT, cachedGid(key)));
     }
 
     @Override
@@ -197,19 +192,24 @@ public final class JdbcResource implements DefaultResource {
 
     @Override
     public RollbackOutcome withdraw(BranchKey key) {
-        return executePlan(
-                        Order.ABORT,
-                        key,
-                        PhaseTwoPlan.withdrawal(branches.gidCache().get(key).orElse(null)))
-                .asRollback();
+        return executeRollback(key, PhaseTwoPlan.withdrawal(cachedGid(key)));
+    }
+
+    private RollbackOutcome executeRollback(BranchKey key, PhaseTwoPlan<AbortResult> plan) {
+        BranchAction.Result<AbortResult> result = execute(key, plan);
+        return new RollbackOutcome(result.result(), result.detail());
     }
 
     /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
-    private OrderResult executePlan(Order order, BranchKey key, PhaseTwoPlan plan) {
-        OrderResult result = executor.execute(order, key, plan);
+    private <R extends WireName> BranchAction.Result<R> execute(BranchKey key, PhaseTwoPlan<R> plan) {
+        BranchAction.Result<R> result = executor.execute(key, plan);
         if (result.result() == CommitResult.DONE || result.result() == AbortResult.DONE) {
             branches.gidCache().remove(key);
         }
         return result;
+    }
+
+    private @Nullable String cachedGid(BranchKey key) {
+        return branches.gidCache().get(key).orElse(null);
     }
 }

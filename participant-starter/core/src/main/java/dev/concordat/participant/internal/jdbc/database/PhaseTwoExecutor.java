@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OrderType;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.branch.PreparedBranches;
@@ -14,10 +15,10 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.WriteResult;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
-import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.WireName;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -48,20 +49,20 @@ final class PhaseTwoExecutor {
     }
 
     /** Executes one order for one branch. */
-    OrderResult execute(Order order, BranchKey key, PhaseTwoPlan plan) {
+    <R extends WireName> BranchAction.Result<R> execute(BranchKey key, PhaseTwoPlan<R> plan) {
         long epoch = primaryTracker.epoch();
         try {
-            return runPlan(order, key, plan, epoch);
+            return runPlan(key, plan, epoch);
         } catch (DataAccessException e) {
             if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !primaryTracker.isSamePrimarySince(epoch)) {
-                return retryLater(order, PrimaryTracker.PRIMARY_CHANGED);
+                return retryLater(plan.type(), PrimaryTracker.PRIMARY_CHANGED);
             }
             throw e;
         }
     }
 
-    private OrderResult runPlan(Order order, BranchKey key, PhaseTwoPlan plan, long epoch) {
-        PhaseTwoPlan.Step step = plan.start();
+    private <R extends WireName> BranchAction.Result<R> runPlan(BranchKey key, PhaseTwoPlan<R> plan, long epoch) {
+        PhaseTwoPlan.Step<R> step = plan.start();
         BranchStore.@Nullable PreparedTransaction prepared = null;
         boolean replicated = false;
         while (true) {
@@ -71,17 +72,17 @@ final class PhaseTwoExecutor {
                         ? plan.onForeignOwner(prepared.owner(), prepared.serviceRole())
                         : plan.onPreparedLookup(prepared == null ? null : prepared.gid());
             } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
-                step = readFence(order, key, plan);
-            } else if (step instanceof PhaseTwoPlan.Step.Perform perform) {
+                step = readFence(key, plan);
+            } else if (step instanceof PhaseTwoPlan.Step.Perform<R> perform) {
                 WriteResult writeResult =
                         perform(perform.action(), key, perform.gid(), prepared == null ? null : prepared.role());
                 replicated = writeResult.replicated();
                 step = plan.onPerformed(writeResult.effect());
-            } else if (step instanceof PhaseTwoPlan.Step.Done done) {
-                String retryReason = checkDurability(done.result(), replicated, epoch);
-                return retryReason == null ? complete(key, done.result()) : retryLater(order, retryReason);
-            } else if (step instanceof PhaseTwoPlan.Step.Busy busy) {
-                return retryLater(order, busy.reason());
+            } else if (step instanceof PhaseTwoPlan.Step.Done<R> done) {
+                String retryReason = checkDurability(plan.type(), done.result(), replicated, epoch);
+                return retryReason == null ? complete(key, done.result()) : retryLater(plan.type(), retryReason);
+            } else if (step instanceof PhaseTwoPlan.Step.Busy<R> busy) {
+                return retryLater(plan.type(), busy.reason());
             } else {
                 throw new IllegalStateException("no such step: " + step);
             }
@@ -93,10 +94,9 @@ final class PhaseTwoExecutor {
      * survive a failover. Our own write has waited for the synchronous standbys; evidence that another session wrote
      * may not have.
      */
-    private @Nullable String checkDurability(BranchAction.Result result, boolean replicated, long epoch) {
-        boolean mustBeDurable = result.result() == Vote.PREPARED
-                || result.result() == CommitResult.DONE
-                || result.result() == AbortResult.DONE;
+    private <R extends WireName> @Nullable String checkDurability(
+            OrderType<R> type, BranchAction.Result<R> result, boolean replicated, long epoch) {
+        boolean mustBeDurable = result.result().equals(type.success());
         if (replicated && (mustBeDurable || result.result() == Vote.REFUSED)) {
             return null;
         }
@@ -109,20 +109,21 @@ final class PhaseTwoExecutor {
     }
 
     /** A commit without any evidence is a hazard, unless the dialect finds that the branch may still commit. */
-    private PhaseTwoPlan.Step readFence(Order order, BranchKey key, PhaseTwoPlan plan) {
+    private <R extends WireName> PhaseTwoPlan.Step<R> readFence(BranchKey key, PhaseTwoPlan<R> plan) {
         FenceKind kind = journal.find(key).orElse(null);
-        Optional<String> pending =
-                kind == null && order == Order.COMMIT ? branches.store().pendingReason(owner, key) : Optional.empty();
-        return pending.isPresent() ? new PhaseTwoPlan.Step.Busy(pending.get()) : plan.onFenceLookup(kind);
+        Optional<String> pending = kind == null && plan.type().order() == Order.COMMIT
+                ? branches.store().pendingReason(owner, key)
+                : Optional.empty();
+        return pending.isPresent() ? new PhaseTwoPlan.Step.Busy<>(pending.get()) : plan.onFenceLookup(kind);
     }
 
-    private OrderResult complete(BranchKey key, BranchAction.Result result) {
+    private <R extends WireName> BranchAction.Result<R> complete(BranchKey key, BranchAction.Result<R> result) {
         if (result.result() == CommitResult.DONE) {
             fireCallbacks(key, true);
         } else if (result.result() == AbortResult.DONE) {
             fireCallbacks(key, false);
         }
-        return new OrderResult(result.result(), result.detail());
+        return result;
     }
 
     private void fireCallbacks(BranchKey key, boolean committed) {
@@ -147,7 +148,7 @@ final class PhaseTwoExecutor {
         return finished.keySet();
     }
 
-    private WriteResult perform(BranchAction action, BranchKey key, String gid, @Nullable String role) {
+    private WriteResult perform(BranchAction<?> action, BranchKey key, String gid, @Nullable String role) {
         if (action instanceof BranchAction.WriteTombstone) {
             boolean written = journal.writeTombstone(key);
             return new WriteResult(written ? PhaseTwoPlan.Effect.DONE : PhaseTwoPlan.Effect.LOST_RACE, written);
@@ -164,11 +165,11 @@ final class PhaseTwoExecutor {
         return writeResult;
     }
 
-    private static OrderResult retryLater(Order order, String reason) {
-        return switch (order) {
-            case PREPARE -> throw new IllegalStateException(reason + "; retry later");
-            case COMMIT -> new OrderResult(CommitResult.RETRY, reason);
-            case ABORT -> new OrderResult(AbortResult.RETRY, reason);
-        };
+    private static <R extends WireName> BranchAction.Result<R> retryLater(OrderType<R> type, String reason) {
+        R retry = type.retry();
+        if (retry == null) {
+            throw new IllegalStateException(reason + "; retry later");
+        }
+        return new BranchAction.Result<>(retry, reason);
     }
 }

@@ -83,7 +83,7 @@ public final class JdbcHolderLocator implements HolderLocator {
     }
 
     private Holder lookUp(String sessionMark) {
-        return coordinators.get().instances(participant, BUDGET).entrySet().stream()
+        return coordinators.get().participants().instances(participant, BUDGET).entrySet().stream()
                 .filter(instance -> HeldTransactions.isSessionMarkOf(sessionMark, instance.getKey()))
                 .findFirst()
                 .map(instance -> new Holder(instance.getKey(), baseUrl(instance.getValue())))

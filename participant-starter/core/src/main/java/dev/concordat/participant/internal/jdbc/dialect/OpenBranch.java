@@ -31,7 +31,7 @@ public interface OpenBranch {
         void prepare(Gid gid, Preparation preparation) throws SQLException;
 
         /** Records that a transaction that was prepared only as a trial has been rolled back. */
-        void onTrialRolledBack(Gid gid);
+        void onTrialPrepareRolledBack(Gid gid);
 
         /** Whether another connection finds the transaction prepared and replicated. */
         boolean isPrepared(Gid gid);

@@ -70,7 +70,7 @@ final class PostgresPrepare {
                     gid, () -> execute(statement, roleResetSql() + "prepare transaction '" + gid.format() + "'"));
         }
         prepared.rollBack(gid.format(), null);
-        context.onTrialRolledBack(gid);
+        context.onTrialPrepareRolledBack(gid);
     }
 
     private static void execute(Statement statement, String sql) throws SQLException {

@@ -8,7 +8,6 @@ import static org.mockito.Mockito.verify;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
@@ -180,10 +179,10 @@ class BranchPreparerTest {
         connection.commit();
 
         BranchKey key = new BranchKey(
-                ScriptedJdbcFixture.ID, fixture.registry.preparedBranches().get(0));
+                ScriptedJdbcFixture.ID, fixture.registry.local().prepared().get(0));
         assertThat(fixture.bank.resource().isKnownLocally(key)).isTrue();
         assertThat(slots.isIdle(identity)).isFalse();
-        fixture.bank.resource().execute(Order.COMMIT, key);
+        fixture.bank.resource().commit(key);
         assertThat(slots.isIdle(identity)).isTrue();
     }
 
@@ -226,7 +225,7 @@ class BranchPreparerTest {
         connection.commit();
 
         assertThat(fixture.hasSent(PREPARE)).isFalse();
-        assertThat(fixture.registry.preparedBranches()).isEmpty();
+        assertThat(fixture.registry.local().prepared()).isEmpty();
     }
 
     /** The branch name includes the database tag, but the caller aborted it under the shorter name. */
@@ -275,7 +274,7 @@ class BranchPreparerTest {
 
         connection.commit();
 
-        BranchId prepared = fixture.registry.preparedBranches().get(0);
+        BranchId prepared = fixture.registry.local().prepared().get(0);
         verify(fixture.callbacks).defer(new BranchKey(ScriptedJdbcFixture.ID, prepared));
         assertThat(output).contains("The response to PREPARE was lost, but the branch is prepared");
     }
@@ -299,7 +298,10 @@ class BranchPreparerTest {
 
         connection.rollback();
 
-        assertThat(BranchScope.current().orElseThrow().hint()).get().asString().contains("has used note");
+        assertThat(BranchScope.current().orElseThrow().failureHint())
+                .get()
+                .asString()
+                .contains("has used note");
     }
 
     @Test

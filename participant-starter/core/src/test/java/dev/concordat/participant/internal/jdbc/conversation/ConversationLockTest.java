@@ -46,7 +46,7 @@ class ConversationLockTest {
         await().during(Duration.ofMillis(200)).until(() -> !second.isDone());
 
         first.commit();
-        first.scope().endEnlistments(HeldEnlistment.Outcome.KEPT);
+        first.scope().enlistments().endAll(HeldEnlistment.Outcome.KEPT);
 
         assertThat(second.get().savepoint()).isEqualTo("concordat_1");
     }
@@ -104,9 +104,10 @@ class ConversationLockTest {
         first.commit();
         fixture.begin(initiator).commit();
 
-        initiator
-                .prepareEnlistments()
-                .forEach(vote -> initiator.branches().recordHeldVote(vote.branch(), vote.vote(), vote.detail()));
+        initiator.enlistments().prepareAll().forEach(vote -> initiator
+                .branches()
+                .local()
+                .recordHeldVote(vote.branch(), vote.vote(), vote.detail()));
 
         assertThat(initiator.branches().sealForCompletion())
                 .isInstanceOfSatisfying(CompletionIntent.Commit.class, commit -> assertThat(commit.branches())
@@ -128,7 +129,7 @@ class ConversationLockTest {
     void failedSavepointEndsTheHeldTransaction() throws SQLException {
         BranchScope first = ConversationFixture.call("1");
         fixture.begin(first).commit();
-        first.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        first.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         HeldWork second = fixture.begin(ConversationFixture.call("2"));
         fixture.failing = "rollback to savepoint";
 

@@ -29,7 +29,7 @@ class HeldOutcomesTest {
     private HeldWork keep(BranchScope scope) throws SQLException {
         HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         return work;
     }
 
@@ -57,7 +57,7 @@ class HeldOutcomesTest {
         HeldWork first = keep(ConversationFixture.call("1"));
         BranchScope undone = ConversationFixture.call("2");
         fixture.begin(undone).commit();
-        undone.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        undone.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
         fixture.held.vote(first.key());
 
         fixture.held.fireCallbacks(first.key(), true);
@@ -83,7 +83,7 @@ class HeldOutcomesTest {
         fixture.begin(outer).commit();
         keep(ConversationFixture.call("1.1"));
 
-        outer.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        outer.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
 
         assertThatThrownBy(() -> fixture.begin(ConversationFixture.call("2"))).hasMessageContaining("was rolled back");
     }
@@ -93,7 +93,7 @@ class HeldOutcomesTest {
         BranchScope first = ConversationFixture.initiator();
         fixture.begin(first).commit();
 
-        first.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        first.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
 
         assertThat(fixture.begin(ConversationFixture.call("2")).savepoint()).isNull();
     }

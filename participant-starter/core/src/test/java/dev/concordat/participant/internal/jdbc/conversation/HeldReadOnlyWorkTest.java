@@ -27,7 +27,7 @@ class HeldReadOnlyWorkTest {
     void givenOpenTransaction() throws SQLException {
         BranchScope first = ConversationFixture.call("1");
         fixture.begin(first).commit();
-        first.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        first.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         fixture.sent.clear();
     }
 
@@ -64,7 +64,7 @@ class HeldReadOnlyWorkTest {
     void rollbackAlsoEndsReadOnlyMode() throws SQLException {
         BranchScope call = ConversationFixture.call("2");
         begin(call, true).rollBack();
-        call.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        call.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
 
         begin(ConversationFixture.call("3"), false).commit();
 

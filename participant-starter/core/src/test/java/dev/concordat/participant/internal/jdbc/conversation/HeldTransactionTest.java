@@ -84,7 +84,7 @@ class HeldTransactionTest {
                                     outerBlocked.await();
                                     seen.add("inner work");
                                     held.commitWork(inner);
-                                    inner.scope().endEnlistments(HeldEnlistment.Outcome.KEPT);
+                                    inner.scope().enlistments().endAll(HeldEnlistment.Outcome.KEPT);
                                     call.complete(null);
                                 } catch (Exception e) {
                                     call.completeExceptionally(e);
@@ -137,7 +137,7 @@ class HeldTransactionTest {
                 .thenReturn(new BranchPreparer.Result(Vote.PREPARED, null, null, false))
                 .thenThrow(new AssertionError("it is prepared already"));
 
-        assertThat(held.vote().result()).isEqualTo(Vote.PREPARED);
-        assertThat(held.vote().result()).isEqualTo(Vote.PREPARED);
+        assertThat(held.vote().vote()).isEqualTo(Vote.PREPARED);
+        assertThat(held.vote().vote()).isEqualTo(Vote.PREPARED);
     }
 }

@@ -9,7 +9,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
-import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
@@ -41,7 +41,7 @@ class HeldTransactionsTest {
     private BranchKey keep(BranchScope scope) throws SQLException {
         HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         return work.key();
     }
 
@@ -65,8 +65,8 @@ class HeldTransactionsTest {
         BranchKey key = keep(ConversationFixture.call("1"));
         fixture.sent.clear();
 
-        assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
-        assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
+        assertThat(held.vote(key)).contains(new VoteOutcome(Vote.PREPARED, null));
+        assertThat(held.vote(key)).contains(new VoteOutcome(Vote.PREPARED, null));
 
         assertThat(fixture.sent).containsExactly("vote", "auto-commit", "close");
         assertThat(held.holds(ConversationFixture.ID)).isFalse();
@@ -88,9 +88,9 @@ class HeldTransactionsTest {
     void voteDuringAnActiveCallIsARefusal() throws SQLException {
         HeldWork work = fixture.begin(ConversationFixture.call("1"));
 
-        OrderResult response = held.vote(work.key()).orElseThrow();
+        VoteOutcome response = held.vote(work.key()).orElseThrow();
 
-        assertThat(response.result()).isEqualTo(Vote.REFUSED);
+        assertThat(response.vote()).isEqualTo(Vote.REFUSED);
         assertThat(response.detail()).contains("still running");
         assertThat(fixture.sent).endsWith("rollback", "auto-commit", "close");
     }

@@ -100,7 +100,7 @@ class HeldWaitsTest {
     private HeldWork keep(BranchScope scope) throws SQLException {
         HeldWork work = fixture.begin(scope);
         work.commit();
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         return work;
     }
 

@@ -34,7 +34,7 @@ class HeldWorkFailureTest {
 
     private void keep(BranchScope call) throws SQLException {
         fixture.begin(call).commit();
-        call.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        call.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
     }
 
     private void givenOpenTransaction() throws SQLException {
@@ -84,7 +84,7 @@ class HeldWorkFailureTest {
         HeldWork work = fixture.begin(call);
         work.commit();
 
-        call.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        call.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
 
         assertConnectionFree(work);
     }
@@ -144,7 +144,7 @@ class HeldWorkFailureTest {
         work.rollBack();
 
         verify(statement).close();
-        assertThat(initiator.hint()).contains("it met rows of its own transaction");
+        assertThat(initiator.failureHint()).contains("it met rows of its own transaction");
         assertThat(reason(initiator)).isEqualTo("rolled-back");
     }
 

@@ -36,7 +36,7 @@ class HeldWorkTest {
 
     private void keep(BranchScope scope) throws SQLException {
         fixture.begin(scope).commit();
-        scope.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        scope.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
     }
 
     private boolean isOpen() {
@@ -61,7 +61,7 @@ class HeldWorkTest {
 
         assertThat(isOpen()).isFalse();
         assertThat(fixture.sent).endsWith("rollback", "auto-commit", "close");
-        initiator.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        initiator.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
         keep(ConversationFixture.call("1"));
         assertThat(isOpen()).isTrue();
     }
@@ -122,7 +122,7 @@ class HeldWorkTest {
         fixture.begin(failing).commit();
         fixture.begin(failing).commit();
 
-        failing.endEnlistments(HeldEnlistment.Outcome.UNDONE);
+        failing.enlistments().endAll(HeldEnlistment.Outcome.UNDONE);
 
         assertThat(fixture.sent).endsWith("savepoint concordat_2", "rollback to savepoint concordat_1");
         assertThat(fixture.fired).containsExactly("2 false", "2.1 false");
@@ -133,7 +133,7 @@ class HeldWorkTest {
     void abortRollsBackTheWholeHeldTransaction() throws SQLException {
         fixture.begin(initiator).commit();
 
-        initiator.endEnlistments(HeldEnlistment.Outcome.ABORTED);
+        initiator.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
 
         assertThat(fixture.sent).contains("rollback");
         assertThat(isOpen()).isFalse();
@@ -144,7 +144,7 @@ class HeldWorkTest {
         BranchScope call = ConversationFixture.call("1");
         HeldWork work = fixture.begin(call);
 
-        call.endEnlistments(HeldEnlistment.Outcome.KEPT);
+        call.enlistments().endAll(HeldEnlistment.Outcome.KEPT);
 
         assertThat(isOpen()).isFalse();
         assertThatThrownBy(work::commit).hasMessageContaining("its local transaction was still open");
@@ -164,7 +164,7 @@ class HeldWorkTest {
         work.inspectSql("set search_path = tenant");
         work.commit();
 
-        initiator.prepareEnlistments();
+        initiator.enlistments().prepareAll();
 
         assertThat(fixture.sent).endsWith("vote", "abort", "close");
     }

@@ -10,7 +10,6 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
@@ -20,7 +19,7 @@ import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
-import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
@@ -76,7 +75,7 @@ class JdbcResourceTest {
         DatabaseIdentity identity = new DatabaseIdentity("server", 1);
         resource.branches().primaryTracker().onConnection(identity);
 
-        assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+        assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.DONE);
 
         assertThat(server.sent()).contains(COMMIT);
         verify(callbacks).fire(KEY, true);
@@ -91,7 +90,7 @@ class JdbcResourceTest {
         when(journal.find(KEY)).thenReturn(Optional.empty()).thenReturn(Optional.of(FenceKind.TOMBSTONE));
         when(journal.writeTombstone(KEY)).thenReturn(true);
 
-        assertThat(resource.execute(Order.ABORT, KEY).result()).isEqualTo(AbortResult.DONE);
+        assertThat(resource.rollback(KEY).result()).isEqualTo(AbortResult.DONE);
 
         assertThat(server.sent()).contains(ROLLBACK);
         verify(callbacks).fire(KEY, false);
@@ -102,7 +101,7 @@ class JdbcResourceTest {
     void locallyPreparedBranchNeedsNoLookup() {
         resource.branches().cacheGid(GID);
 
-        resource.execute(Order.COMMIT, KEY);
+        resource.commit(KEY);
 
         assertThat(server.sent()).containsExactly(COMMIT);
         assertThat(resource.isKnownLocally(KEY)).isFalse();
@@ -112,7 +111,7 @@ class JdbcResourceTest {
     void branchOfAGrantedRoleIsFinishedAsThatRole() {
         givenPrepared("the owner", false, true);
 
-        resource.execute(Order.COMMIT, KEY);
+        resource.commit(KEY);
 
         assertThat(server.sent()).containsSubsequence("set role \"the owner\"", COMMIT);
         assertThat(server.sent().get(server.sent().indexOf(COMMIT) + 1)).contains("concordat.former_role");
@@ -122,7 +121,7 @@ class JdbcResourceTest {
     void branchOfAForeignRoleIsReportedAsNotDone() {
         givenPrepared("stranger", false, false);
 
-        assertThat(resource.execute(Order.COMMIT, KEY).detail()).contains("stranger");
+        assertThat(resource.commit(KEY).detail()).contains("stranger");
 
         assertThat(server.sent()).doesNotContain(COMMIT);
         assertThat(resource.unfinishable()).singleElement().asString().endsWith("GRANT stranger TO app");
@@ -132,7 +131,7 @@ class JdbcResourceTest {
     void alreadyCommittedBranchIsDone() {
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
 
-        assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+        assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.DONE);
         assertThat(resource.branches().isAborted(KEY)).isFalse();
     }
 
@@ -140,7 +139,7 @@ class JdbcResourceTest {
     void branchWithATombstoneIsAborted() {
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.TOMBSTONE));
 
-        assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.HAZARD);
         assertThat(resource.branches().isAborted(KEY)).isTrue();
     }
 
@@ -149,7 +148,7 @@ class JdbcResourceTest {
         givenPrepared("app", true, true);
         server.failOn("commit prepared", "55000");
 
-        assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.RETRY);
     }
 
     @Test
@@ -158,7 +157,7 @@ class JdbcResourceTest {
         server.failOn("commit prepared", "42704");
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
 
-        assertThat(resource.execute(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+        assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.DONE);
     }
 
     private void givenDeferredCallbacks() {
@@ -208,7 +207,7 @@ class JdbcResourceTest {
     void callbacksReceiveTheOutcomeEvenIfFinishingFailedHere() {
         givenDeferredCallbacks();
         server.failOn("commit prepared", "53100");
-        assertThatThrownBy(() -> resource.execute(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
+        assertThatThrownBy(() -> resource.commit(KEY)).isInstanceOf(DataAccessException.class);
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
 
         resource.fireCompletedCallbacks(Set.of());
@@ -221,7 +220,7 @@ class JdbcResourceTest {
         resource.branches().cacheGid(GID);
         server.failOn("commit prepared", "53100");
 
-        assertThatThrownBy(() -> resource.execute(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
+        assertThatThrownBy(() -> resource.commit(KEY)).isInstanceOf(DataAccessException.class);
     }
 
     /**
@@ -294,9 +293,9 @@ class JdbcResourceTest {
 
     @Test
     void heldBranchCastsItsOwnVote() {
-        when(held.vote(KEY)).thenReturn(Optional.of(new OrderResult(Vote.PREPARED, null)));
+        when(held.vote(KEY)).thenReturn(Optional.of(new VoteOutcome(Vote.PREPARED, null)));
 
-        assertThat(resource.execute(Order.PREPARE, KEY).result()).isEqualTo(Vote.PREPARED);
+        assertThat(resource.vote(KEY).vote()).isEqualTo(Vote.PREPARED);
 
         assertThat(server.sent()).isEmpty();
         verify(held, never()).abortIfHeld(any(), any());
@@ -304,10 +303,10 @@ class JdbcResourceTest {
 
     @Test
     void decidedBranchIsNoLongerHeld() {
-        resource.execute(Order.COMMIT, KEY);
+        resource.commit(KEY);
         verify(held).abortIfHeld(KEY, "another execution of it has voted");
 
-        resource.execute(Order.ABORT, KEY);
+        resource.rollback(KEY);
 
         verify(held).abortIfHeld(KEY, "it is aborted");
         verify(held, never()).vote(any());

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.ParticipantDirectory;
 import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
@@ -34,6 +35,7 @@ class JdbcHolderLocatorTest {
     private final HeldTransactions held = mock();
     private final DataSourceRegistry dataSources = mock();
     private final CoordinatorClient coordinators = mock();
+    private final ParticipantDirectory participants = mock();
     private final JdbcHolderLocator holders = holders(PrepareMode.ON_REQUEST);
 
     JdbcHolderLocatorTest() {
@@ -46,6 +48,7 @@ class JdbcHolderLocatorTest {
     }
 
     private JdbcHolderLocator holders(PrepareMode prepare) {
+        when(coordinators.participants()).thenReturn(participants);
         return new JdbcHolderLocator(BANK, prepare, () -> dataSources, () -> coordinators);
     }
 
@@ -53,7 +56,8 @@ class JdbcHolderLocatorTest {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("i-3", "http://other");
         all.put(instance, url);
-        when(coordinators.instances(any(), any())).thenReturn(all);
+
+        when(participants.instances(any(), any())).thenReturn(all);
     }
 
     @Test

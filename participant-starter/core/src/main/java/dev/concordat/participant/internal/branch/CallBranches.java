@@ -1,0 +1,177 @@
+package dev.concordat.participant.internal.branch;
+
+import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Responded;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the branches of one context's outgoing calls, and records their responses. Thread-safe: the registry is the lock. */
+public final class CallBranches {
+
+    private final BranchRegistry registry;
+    private final BranchLifecycle lifecycle;
+    private final Map<BranchId, RegisteredBranch> branches;
+    private final HeldBranches held;
+    private final AbortCauses causes;
+    private final boolean toleratesLostCalls;
+    private int workCount;
+    private boolean mayHaveUnnamedBranches;
+
+    /** Takes the registry's own parts, which it updates. */
+    CallBranches(
+            BranchRegistry registry,
+            BranchLifecycle lifecycle,
+            Map<BranchId, RegisteredBranch> branches,
+            HeldBranches held,
+            AbortCauses causes,
+            boolean toleratesLostCalls) {
+        this.registry = registry;
+        this.lifecycle = lifecycle;
+        this.branches = branches;
+        this.held = held;
+        this.causes = causes;
+        this.toleratesLostCalls = toleratesLostCalls;
+    }
+
+    /** Assigns a branch id to a call to another participant. */
+    public BranchId open() {
+        synchronized (registry) {
+            registry.requireTwoPhaseCommit();
+            return lifecycle.openCall();
+        }
+    }
+
+    /** Whether this branch id belongs to a call that is still in flight. */
+    public boolean isOpen(BranchId branch) {
+        synchronized (registry) {
+            return lifecycle.isOpenCall(branch);
+        }
+    }
+
+    /**
+     * Records the branches that a successful response reported.
+     *
+     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
+     */
+    public void recordResponse(BranchId call, BranchesHeader header) {
+        synchronized (registry) {
+            requireNestedIn(call, header);
+            lifecycle.close(call, new Responded());
+            recordLocks(header);
+            workCount += recordSuccess(header);
+        }
+    }
+
+    /**
+     * Records an error response. The call contributes no work: its branches are left out of a commit, regardless of
+     * their votes.
+     *
+     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
+     */
+    public void recordErrorResponse(BranchId call, BranchesHeader header) {
+        synchronized (registry) {
+            requireNestedIn(call, header);
+            lifecycle.close(call, new Responded());
+            recordLocks(header);
+            recordFailure(header);
+        }
+    }
+
+    /** Records a call whose response is not needed, such as a hedged attempt that lost. A commit leaves its work out. */
+    public void recordAbandoned(BranchId call, @Nullable ParticipantName participant) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                lifecycle.close(call, new Lost(participant, true));
+            }
+        }
+    }
+
+    /** Records that a call ended without a usable response. */
+    public void recordLost(BranchId call, @Nullable ParticipantName participant, String detail) {
+        synchronized (registry) {
+            if (lifecycle.isSealed()) {
+                return;
+            }
+            lifecycle.close(call, new Lost(participant, false));
+            if (!toleratesLostCalls) {
+                causes.add("lost-call", detail);
+            }
+        }
+    }
+
+    private void recordLocks(BranchesHeader header) {
+        for (BranchesHeader.Entry entry : header.branches()) {
+            if (entry.isLocked()) {
+                registry.markLocked();
+            }
+        }
+    }
+
+    /** Records the entries of a successful response, and returns how many of them did more than read. */
+    private int recordSuccess(BranchesHeader header) {
+        int writers = 0;
+        for (Entry entry : header.branches()) {
+            if (entry.isLeftOut()) {
+                mayHaveUnnamedBranches = true;
+                continue;
+            }
+            if (entry.isLocked()) {
+                continue;
+            }
+            Vote vote = entry.vote();
+            writers += vote == Vote.READ_ONLY ? 0 : 1;
+            if (vote == null) {
+                held.recordSuccess(entry).ifPresent(causes::add);
+                continue;
+            }
+            branches.put(entry.branch(), new Voted(entry.participant(), vote));
+            if (vote == Vote.REFUSED) {
+                causes.add(
+                        "vote-refused",
+                        "branch " + entry.branch() + " of " + entry.participant() + " refused"
+                                + (entry.cause() == null ? "" : ": " + entry.cause()));
+            }
+        }
+        return writers;
+    }
+
+    /** Records the entries of an error response, which a commit leaves out. */
+    private void recordFailure(BranchesHeader header) {
+        for (Entry entry : header.branches()) {
+            mayHaveUnnamedBranches |= entry.isLeftOut();
+            if (entry.vote() == null) {
+                held.recordFailure(entry).ifPresent(causes::add);
+            } else if (entry.vote() != Vote.READ_ONLY) {
+                branches.put(entry.branch(), new LeftOut(entry.participant()));
+            }
+        }
+    }
+
+    /** Whether a callee reported that prepared branches may exist which it does not name. The caller holds the lock. */
+    boolean mayHaveUnnamedBranches() {
+        return mayHaveUnnamedBranches;
+    }
+
+    /** The caller holds the lock. */
+    int workCount() {
+        return workCount;
+    }
+
+    private static void requireNestedIn(BranchId call, BranchesHeader header) {
+        for (Entry entry : header.branches()) {
+            String name = entry.branch().value();
+            // A held branch keeps the id of the call that began it, which may be an earlier call.
+            boolean nested = name.equals(call.value()) || name.startsWith(call.value() + ".");
+            if (entry.vote() != null && !nested) {
+                throw new IllegalArgumentException("branch " + name + " is not part of the call " + call);
+            }
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package dev.concordat.participant.internal.branch;
+
+import dev.concordat.participant.internal.branch.RegisteredBranch.Joined;
+import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
+import dev.concordat.participant.internal.branch.RegisteredBranch.RolledBack;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the branches of one context's local transactions, and records how they end. Thread-safe: the registry is the lock. */
+public final class LocalBranches {
+
+    private final BranchRegistry registry;
+    private final ParticipantName self;
+    private final Map<BranchId, RegisteredBranch> branches;
+    private final BranchLifecycle lifecycle;
+    private final HeldBranches held;
+    private final MissingWork missingWork;
+    private final AbortCauses causes;
+    private int workCount;
+
+    LocalBranches(
+            BranchRegistry registry,
+            ParticipantName self,
+            Map<BranchId, RegisteredBranch> branches,
+            BranchLifecycle lifecycle,
+            HeldBranches held,
+            MissingWork missingWork,
+            AbortCauses causes) {
+        this.registry = registry;
+        this.self = self;
+        this.branches = branches;
+        this.lifecycle = lifecycle;
+        this.held = held;
+        this.missingWork = missingWork;
+        this.causes = causes;
+    }
+
+    /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
+    public BranchId open() {
+        synchronized (registry) {
+            return lifecycle.openLocal();
+        }
+    }
+
+    /**
+     * Assigns a branch id to a local transaction in one of several databases. The id ends with the database tag, so a
+     * duplicated request that is routed to different databases yields two branches, and the caller lists only the one
+     * whose response it received.
+     */
+    public BranchId openIn(String databaseTag) {
+        synchronized (registry) {
+            return lifecycle.openLocalIn(databaseTag);
+        }
+    }
+
+    /**
+     * Returns the untagged id that the caller assigned to this branch. The caller could not know the database, so it
+     * may have aborted the branch under that id before the branch existed. Empty if this context generated the id.
+     */
+    public Optional<BranchId> callerAssignedId(BranchId branch, String databaseTag) {
+        return registry.ownBranch().filter(name -> branch.value().equals(name.value() + "." + databaseTag));
+    }
+
+    /**
+     * Records that a local transaction's statement was refused enlistment. If that transaction is rolled back, its work
+     * counts as missing, as if it had been enlisted.
+     */
+    public void recordRefusedEnlistment() {
+        synchronized (registry) {
+            workCount++;
+        }
+    }
+
+    /** Records the vote of a local transaction about which nothing else is known. */
+    public void recordVote(BranchId branch, Vote vote) {
+        recordVote(branch, vote, LocalWork.UNKNOWN, "it could not be prepared");
+    }
+
+    /**
+     * Records the vote of a local transaction.
+     *
+     * @param cause the reason for the refusal; ignored for other votes
+     */
+    public void recordVote(BranchId branch, Vote vote, LocalWork work, String cause) {
+        synchronized (registry) {
+            if (vote == Vote.REFUSED) {
+                lifecycle.close(branch, new Missing(work, "vote-refused", cause, true));
+            } else {
+                lifecycle.close(branch, new Voted(self, vote));
+                missingWork.clearRetriedBy(work);
+            }
+            if (vote == Vote.PREPARED) {
+                workCount++;
+            }
+        }
+    }
+
+    /**
+     * Records that a local transaction was abandoned after only reading. It does not count as missing work, and it may
+     * outlive the global transaction.
+     */
+    public void recordReadOnlyClose(BranchId branch) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                recordVote(branch, Vote.READ_ONLY);
+            }
+        }
+    }
+
+    /**
+     * Records that a local transaction ended and that its work is now part of a branch that this instance holds open.
+     *
+     * @param heldBranch id of the held branch: {@code branch} itself, or the id from an earlier call
+     */
+    public void recordJoin(BranchId branch, BranchId heldBranch, String instance, LocalWork work) {
+        synchronized (registry) {
+            lifecycle.close(branch, new Joined());
+            missingWork.clearRetriedBy(work);
+            held.recordJoin(heldBranch, self, instance).ifPresent(causes::add);
+            workCount++;
+        }
+    }
+
+    /**
+     * Records the vote of a branch that this process held open for this context.
+     *
+     * @param cause the reason for the refusal; ignored for other votes
+     */
+    public void recordHeldVote(BranchId branch, Vote vote, @Nullable String cause) {
+        synchronized (registry) {
+            held.recordVote(branch);
+            branches.put(branch, new Voted(self, vote));
+            if (vote == Vote.REFUSED) {
+                causes.add("vote-refused", "branch " + branch + " of " + self + " refused: " + cause);
+            }
+        }
+    }
+
+    /** Records the rollback of a local transaction about which nothing else is known. */
+    public void recordRollback(BranchId branch) {
+        recordRollback(branch, LocalWork.UNKNOWN);
+    }
+
+    /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
+    public void recordRollback(BranchId branch, LocalWork work) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                lifecycle.close(branch, work.rollbackTolerated() ? new RolledBack() : Missing.rolledBack(work));
+            }
+        }
+    }
+
+    /** Like {@link #recordRollback(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
+    public void recordRollback(LocalWork work) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                missingWork.add(work);
+            }
+        }
+    }
+
+    /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
+    public void recordFailure(BranchId branch, LocalWork work) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                lifecycle.close(
+                        branch,
+                        work.rollbackTolerated()
+                                ? new LeftOut(self)
+                                : new Missing(work, "rolled-back", work.describe() + " failed", true));
+            }
+        }
+    }
+
+    /** Records the commit of a local transaction that may not have become a branch. */
+    public void recordCommit(LocalWork work) {
+        synchronized (registry) {
+            if (!lifecycle.isSealed()) {
+                missingWork.clearRetriedBy(work);
+            }
+        }
+    }
+
+    /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
+    public void recordProblem(String problem) {
+        synchronized (registry) {
+            missingWork.recordProblem(problem);
+        }
+    }
+
+    /** Whether there is rolled-back work that a later retry may still replace. */
+    public boolean hasMissingWork() {
+        synchronized (registry) {
+            return !missingWork.isEmpty();
+        }
+    }
+
+    /** Returns this context's local branches that are prepared. */
+    public List<BranchId> prepared() {
+        synchronized (registry) {
+            return lifecycle.prepared();
+        }
+    }
+
+    /** The caller holds the lock. */
+    int workCount() {
+        return workCount;
+    }
+}
