@@ -6,6 +6,7 @@ import dev.concordat.verification.chaos.host.Firewall;
 import dev.concordat.verification.chaos.host.LoopDisk;
 import dev.concordat.verification.chaos.host.Network;
 import dev.concordat.verification.chaos.host.RunDirectory;
+import dev.concordat.verification.chaos.host.Shell;
 import dev.concordat.verification.chaos.host.Tools;
 import dev.concordat.verification.stack.BankLedgers;
 import dev.concordat.verification.stack.Commands;
@@ -166,6 +167,9 @@ public final class TestBed implements AutoCloseable {
     private Database createDatabase(String server, String name, Sites sites, RunDirectory run) {
         LocalPostgres postgres = LocalPostgres.start(sites.postgres(server, run.path()));
         servers.add(postgres);
+        // initdb does not flush its files, so a power cut could leave a server that cannot start.
+        Shell.run("sync", "--file-system", run.path().resolve(server).toString());
+
         nodes.put(server, new Node(network.host(server), new DatabaseServer(postgres)));
         return postgres.createDatabase(name);
     }
