@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class StrayThreadTest {
 
     private final BranchScope scope = new BranchScope(
-            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+            TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(10),
             System::nanoTime);
