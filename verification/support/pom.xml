@@ -62,6 +62,12 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For TextMethods, whose users bring their own version of gRPC. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Linkage reads class files with its ASM. -->
     <dependency>
       <groupId>org.springframework</groupId>

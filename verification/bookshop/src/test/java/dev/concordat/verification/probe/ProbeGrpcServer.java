@@ -1,6 +1,7 @@
 package dev.concordat.verification.probe;
 
 import dev.concordat.participant.propagation.GrpcServerPropagation;
+import dev.concordat.verification.support.TextMethods;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;

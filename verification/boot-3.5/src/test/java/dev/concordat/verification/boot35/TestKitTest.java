@@ -15,6 +15,7 @@ import dev.concordat.test.ConcordatTest;
 import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.TextMethods;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

@@ -1,6 +1,7 @@
 package dev.concordat.verification.boot42;
 
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.verification.support.TextMethods;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

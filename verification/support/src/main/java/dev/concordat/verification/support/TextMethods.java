@@ -1,4 +1,4 @@
-package dev.concordat.verification.boot35;
+package dev.concordat.verification.support;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -9,9 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /** Describes gRPC methods whose messages are strings, so that tests need no generated code. */
-final class TextMethods implements MethodDescriptor.Marshaller<String> {
+public final class TextMethods implements MethodDescriptor.Marshaller<String> {
 
-    static MethodDescriptor<String, String> of(MethodType type, String name) {
+    public static MethodDescriptor<String, String> of(MethodType type, String name) {
         return MethodDescriptor.newBuilder(new TextMethods(), new TextMethods())
                 .setType(type)
                 .setFullMethodName(name)
