@@ -85,6 +85,9 @@ class ConfigurationPageTest {
         if (millis % 1000 != 0) {
             return millis + "ms";
         }
+        if (millis > 0 && millis % 86_400_000 == 0) {
+            return millis / 86_400_000 + "d";
+        }
         return millis > 0 && millis % 3_600_000 == 0 ? millis / 3_600_000 + "h" : millis / 1000 + "s";
     }
 }
