@@ -44,6 +44,7 @@
         <module>e2e</module>
         <module>kit</module>
         <module>outbox</module>
+        <module>pools</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>
