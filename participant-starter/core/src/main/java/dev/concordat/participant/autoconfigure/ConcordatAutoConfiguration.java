@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
@@ -42,7 +43,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Auto-configures the initiator, which needs neither a database nor a web server. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(ConcordatProperties.class)
+@EnableConfigurationProperties({ConcordatProperties.class, StrictMode.class})
 @Import({
     OnePhaseConfiguration.class,
     DiscoveryConfiguration.class,
