@@ -4,6 +4,8 @@
 (* transaction, which has the cluster's name and writes to both databases. *)
 (* The gate is left out: a commit may be appended at any time, as if every *)
 (* gate could expire. A step that is not enabled is a read that fails.     *)
+(* A leader need not know that a participant uses a database: it may have  *)
+(* deregistered. The exporter then finds the prepared branch.              *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
@@ -15,6 +17,7 @@ Breaks(rule) == Broken = rule
 Gated == IF Breaks("gates one cluster") THEN {"west"} ELSE Cluster
 
 VARIABLES
+  known,    \* the databases whose writers the leaders know
   entry,    \* each decision at the leader: "none", "appended", "committed", "applied",
             \* or "successor" if another leader has committed it unnoticed
   visible,  \* the transactions that each database shows
@@ -28,7 +31,7 @@ VARIABLES
 
 cut == <<stage, first, last, earlier>>
 snapshots == <<handle, export, seen>>
-vars == <<entry, visible, cut, snapshots>>
+vars == <<known, entry, visible, cut, snapshots>>
 
 Decided == {c \in Cluster : entry[c] \in {"committed", "applied", "successor"}}
 InLog == {c \in Cluster : entry[c] \in {"appended", "committed", "applied"}}
@@ -36,6 +39,7 @@ Applied == {c \in Cluster : entry[c] = "applied"}
 Advance(c, from, to) == stage[c] = from /\ stage' = [stage EXCEPT ![c] = to]
 
 Init ==
+  /\ known \in SUBSET Database
   /\ entry = [c \in Cluster |-> "none"]
   /\ stage = [c \in Cluster |-> "idle"]
   /\ visible = [d \in Database |-> {}]
@@ -63,12 +67,13 @@ Close(c) ==
 Drain(c) ==
   /\ Advance(c, "closed", "drained")
   /\ Breaks("skips the entries in flight") \/ (c \in first => c \in Applied)
-  /\ Breaks("skips the drain") \/ (c \in Applied => \A d \in Database : c \in visible[d])
+  /\ Breaks("skips the drain") \/ (c \in Applied => \A d \in known : c \in visible[d])
   /\ UNCHANGED <<entry, visible, first, last, earlier, snapshots>>
 
 Export(d) ==
   /\ \A c \in Gated : stage[c] = "drained"
   /\ handle[d] = {}
+  /\ Breaks("ignores other participants") \/ d \in known \/ Decided \subseteq visible[d]
   /\ handle' = [handle EXCEPT ![d] = {visible[d]}]
   /\ export' = [export EXCEPT ![d] = {visible[d]}]
   /\ UNCHANGED <<entry, visible, cut, seen>>
@@ -104,7 +109,7 @@ Next ==
   \/ \E c \in Gated : Close(c) \/ Drain(c) \/ Open(c) \/ Validate(c)
   \/ \E d \in Database : CommitBranch(d) \/ Export(d) \/ ReuseName(d) \/ Read(d)
 
-Spec == Init /\ [][Next]_vars
+Spec == Init /\ [][Next /\ UNCHANGED known]_vars
 
 \* S28: all calls see the same transactions, including those decided before the read.
 ConsistentRead == Cardinality(seen) <= 1 /\ \A content \in seen : earlier \subseteq content

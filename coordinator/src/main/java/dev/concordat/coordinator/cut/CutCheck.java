@@ -9,6 +9,7 @@ import dev.concordat.protocol.DatabaseRef;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,8 @@ record CutCheck(Observation node, Function<String, Consent> consents) {
             List<Instance> running = running(name, call instanceof CutCall.Take take ? take.pin() : null);
             Optional<Instance> exporter = running.stream()
                     .filter(instance -> consentOf(instance) == Consent.GIVEN)
-                    .findFirst();
+                    // On MySQL only the exporter can read the snapshot, so other instances must be able to reach it.
+                    .min(Comparator.comparing(instance -> instance.url().isEmpty()));
             boolean named = call.participants().contains(name);
             if (exporter.isPresent()) {
                 exporters.put(name, exporter.get().address());
@@ -101,7 +103,20 @@ record CutCheck(Observation node, Function<String, Consent> consents) {
                 }
             }
         }
-        return checkBacklog(new CutScope(exporters, writers));
+        return checkBacklog(new CutScope(exporters, writers, withKnownDatabasesExcept(writers)));
+    }
+
+    private Set<String> withKnownDatabasesExcept(Set<String> writers) {
+        Set<String> names = new TreeSet<>();
+        node.state().directory().instances().forEach((name, instances) -> {
+            if (!instances.isEmpty()
+                    && instances.values().stream()
+                            .noneMatch(instance -> instance.databases().isEmpty())) {
+                names.add(name.value());
+            }
+        });
+        names.removeAll(writers);
+        return names;
     }
 
     private Result checkBacklog(CutScope scope) {

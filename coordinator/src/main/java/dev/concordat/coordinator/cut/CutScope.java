@@ -22,9 +22,11 @@ import java.util.regex.Pattern;
  * The participants of a cut, and the branches that it has to order.
  *
  * @param exporters the address of the instance that takes the snapshots, by participant
- * @param writers those participants, and the stopped ones that share a database with them
+ * @param writers those participants, and the stopped ones that are known to share a database with them. The drain waits for
+ *     their commits. The exporters find the undelivered commits of any other participant in their databases
+ * @param unrelated the participants that are known to use only other databases. The commits of all others are held back
  */
-record CutScope(Map<String, String> exporters, Set<String> writers) implements CutCheck.Result {
+record CutScope(Map<String, String> exporters, Set<String> writers, Set<String> unrelated) implements CutCheck.Result {
 
     /** TCC and other resources end their branch ids with such a tag. A confirm may need a lock of a held transaction. */
     private static final Pattern OTHER_RESOURCE = Pattern.compile(".*\\.0[a-z][a-z0-9]{2,7}");
@@ -70,7 +72,9 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
         for (TransactionId id : state.table().unfinished()) {
             if (state.table().find(id) instanceof Committing committing) {
                 committing.branches().all().stream()
-                        .filter(branch -> branch.isOpen() && contains(branch.spec()))
+                        .filter(branch -> branch.isOpen()
+                                && writers.contains(branch.participant().value())
+                                && contains(branch.spec()))
                         .forEach(branch -> open.add(new OpenBranch(committing, branch)));
             }
         }
@@ -82,7 +86,7 @@ record CutScope(Map<String, String> exporters, Set<String> writers) implements C
     }
 
     private boolean contains(ParticipantName participant, BranchId branch) {
-        return writers.contains(participant.value())
+        return !unrelated.contains(participant.value())
                 && !OTHER_RESOURCE.matcher(branch.value()).matches();
     }
 }

@@ -61,6 +61,12 @@ final class CutLeader implements CutEnvironment {
 
     /** Some commands bypass the gate, on which safety must not depend. */
     void propose(Command command) {
+        if (command instanceof Command.DecideCommit commit) {
+            commit.branches().stream()
+                    .map(branch -> branch.participant().value())
+                    .filter(name -> name.startsWith(CutRun.UNREGISTERED))
+                    .forEach(name -> run.database(name).ofOtherParticipants.add(commit.id()));
+        }
         var unused = run.oneIn(4) ? append(command) : gate.pass(() -> List.of(command), () -> append(command));
     }
 
@@ -156,10 +162,17 @@ final class CutLeader implements CutEnvironment {
         ExportingDatabase database = run.database(address.substring(address.indexOf('/') + 1));
         List<String> clusters = run.has(CutMutant.GATES_ONE_CLUSTER) ? List.of() : CutRun.CLUSTERS;
         if (action.equals(CutOrder.SNAPSHOT)) {
-            run.transmit(() -> call(
-                    new CutCall.Report(
-                            new CutResult(order.id(), database.name, List.of(database.export()), clusters, null)),
-                    receipt -> {}));
+            run.transmit(() -> {
+                boolean refused = !run.has(CutMutant.IGNORES_OTHER_PARTICIPANTS) && run.hasUndeliveredCommit(database);
+                run.later(() -> call(
+                        new CutCall.Report(new CutResult(
+                                order.id(),
+                                database.name,
+                                refused ? List.of() : List.of(database.export()),
+                                clusters,
+                                refused ? "a commit is undelivered" : null)),
+                        receipt -> {}));
+            });
         }
     }
 

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class CutRun {
 
     static final List<String> CLUSTERS = List.of("west", "east");
+
+    /** Starts the name of a participant that shares the database of {@code a} or {@code b} without the leaders knowing. */
+    static final String UNREGISTERED = "unregistered-";
+
     private static final int DURATION_MILLIS = 2_000;
 
     final SplittableRandom random;
@@ -51,6 +55,11 @@ final class CutRun {
         CLUSTERS.forEach(cluster -> leaders.add(new CutLeader(this, cluster, 1, leases, new LinkedHashSet<>())));
         repeat(30, () -> leaders.get(random.nextInt(2))
                 .propose(CutFixtures.commit(sequence++, CutFixtures.branch("1", "a"), CutFixtures.branch("2", "b"))));
+        repeat(6, () -> leaders.get(random.nextInt(2))
+                .propose(CutFixtures.commit(
+                        sequence++,
+                        CutFixtures.branch("1", oneIn(2) ? "a" : UNREGISTERED + "a"),
+                        CutFixtures.branch("2", UNREGISTERED + "b"))));
         repeat(10, this::beginRead);
         repeat(2, () -> databases.get(random.nextInt(2)).restart());
         repeat(3, () -> {
@@ -157,7 +166,14 @@ final class CutRun {
     }
 
     ExportingDatabase database(String name) {
-        return databases.get(CutFixtures.BOTH.indexOf(name));
+        return databases.get(CutFixtures.BOTH.indexOf(name.replace(UNREGISTERED, "")));
+    }
+
+    /** What an exporter finds by listing the prepared branches of other participants and querying their outcomes. */
+    boolean hasUndeliveredCommit(ExportingDatabase database) {
+        return database.ofOtherParticipants.stream()
+                .filter(transaction -> !database.visible.contains(transaction))
+                .anyMatch(transaction -> leaders.stream().anyMatch(leader -> leader.decided.contains(transaction)));
     }
 
     String newId() {

@@ -17,7 +17,9 @@ import dev.concordat.protocol.CutOrder;
 import dev.concordat.protocol.CutRequest;
 import dev.concordat.protocol.CutResult;
 import dev.concordat.protocol.CutView;
+import dev.concordat.protocol.DatabaseRef;
 import dev.concordat.protocol.DatabaseSnapshot;
+import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,6 +93,7 @@ class CutSchedulerTest implements CutEnvironment {
 
     @Test
     void gateHoldsOnlyCommitsOfTheNamedDatabasesIncludingEnlistedOnes() {
+        apply(register("b", "i1", "d2"));
         apply(new Command.Begin(commit(2).id(), null, CutFixtures.TIMEOUT));
         apply(new Command.Enlist(commit(2).id(), branch("1", "a")));
         var unused = take("a");
@@ -101,6 +104,33 @@ class CutSchedulerTest implements CutEnvironment {
         assertThat(append(commit(3, branch("1", "b"), branch("2.0tcc", "a")))).isDone();
         export();
         assertThat(enlisted).isDone();
+    }
+
+    @Test
+    void gateHoldsAParticipantWhoseDatabasesAreUnknownButTheDrainDoesNotWaitForIt() {
+        apply(commit(1, branch("1", "deregistered")));
+        var unused = take("a");
+        advance(1);
+
+        assertThat(sent).hasSize(1);
+        assertThat(append(commit(2, branch("1", "deregistered")))).isNotDone();
+    }
+
+    @Test
+    void prefersAnExporterThatOtherInstancesCanReach() {
+        for (String channel : List.of("i0", "i2", "i3")) {
+            apply(new Command.Register(
+                    new ParticipantName("a"),
+                    channel,
+                    channel.equals("i2") ? "http://127.0.0.1:1" : "",
+                    Duration.ofHours(1),
+                    channel,
+                    List.of(new DatabaseRef("d1", "d1"))));
+        }
+        var unused = take("a");
+        advance(1);
+
+        assertThat(sent).containsExactly("snapshot poll:a/i2");
     }
 
     @Test

@@ -13,6 +13,7 @@ final class ExportingDatabase {
 
     final String name;
     final Set<TransactionId> visible = new TreeSet<>();
+    final Set<TransactionId> ofOtherParticipants = new TreeSet<>();
     private final Map<String, Set<TransactionId>> exports = new HashMap<>();
 
     ExportingDatabase(String name) {

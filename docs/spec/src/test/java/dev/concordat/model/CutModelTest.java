@@ -31,6 +31,7 @@ class CutModelTest {
                 "skips the leadership check",
                 "checks only applied entries",
                 "gates one cluster",
+                "ignores other participants",
                 "ignores the hash",
                 "rereads current data"
             })

@@ -95,6 +95,18 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         return parts.length == PARTS && parts[0].equals(SCHEME) ? parts[4] : "";
     }
 
+    /** Parses a gid of any participant, with the deciding cluster as its owner's; empty if it is malformed. */
+    public static Optional<Gid> parse(String text) {
+        String[] parts = text.split(":", -1);
+        try {
+            return parts.length == PARTS
+                    ? parse(new Owner(parts[1], new ParticipantName(parts[4])), text)
+                    : Optional.empty();
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
     /** Parses a gid of any cluster; empty if it is malformed or belongs to another participant. */
     public static Optional<Gid> parse(Owner owner, String text) {
         String[] parts = text.split(":", -1);

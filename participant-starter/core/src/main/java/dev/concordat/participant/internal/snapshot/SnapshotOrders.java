@@ -25,6 +25,7 @@ public final class SnapshotOrders implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotOrders.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INQUIRY_BUDGET = Duration.ofMillis(500);
     private static final String WARM_UP = "warm-up";
     private static final int MAX_ERROR = 500;
     private static final int MAX_RESTORE_POINTS = 100;
@@ -32,6 +33,7 @@ public final class SnapshotOrders implements AutoCloseable {
     private final CutRequest.Pin self;
     private final Clusters clusters;
     private final @Nullable SnapshotSource source;
+    private final UndeliveredCommits undelivered;
     private final OpenSnapshots open = new OpenSnapshots(MAX_OPEN, System::nanoTime);
     private final ExpiringCache<String, List<DatabaseSnapshot>> restorePoints =
             new ExpiringCache<>(MAX_RESTORE_POINTS, Duration.ofMinutes(1), System::nanoTime);
@@ -43,6 +45,8 @@ public final class SnapshotOrders implements AutoCloseable {
         this.self = self;
         this.clusters = clusters;
         this.source = source;
+        this.undelivered = new UndeliveredCommits(self.participant(), id -> clusters.find(id)
+                .map(cluster -> inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)));
     }
 
     /** Starts the background work, unless it is running. */
@@ -108,17 +112,22 @@ public final class SnapshotOrders implements AutoCloseable {
 
     private List<DatabaseSnapshot> take(SnapshotSource databases, String action, CutOrder order) {
         return switch (action) {
-            case CutOrder.SNAPSHOT -> open.open(order, () -> databases.export(order.timeout()));
+            case CutOrder.SNAPSHOT ->
+                open.open(order, () -> {
+                    undelivered.requireNone(databases::preparedBranches);
+                    return databases.export(order.timeout());
+                });
             case CutOrder.RESTORE_POINT -> createRestorePoint(databases, order);
             default -> throw new IllegalArgumentException("the action '" + action + "' needs a newer starter");
         };
     }
 
     private synchronized List<DatabaseSnapshot> createRestorePoint(SnapshotSource databases, CutOrder order) {
-        List<DatabaseSnapshot> points = restorePoints
-                .get(order.id())
-                .orElseGet(() -> databases.createRestorePoint(
-                        Objects.requireNonNull(order.restorePoint(), "the restore point has no name")));
+        List<DatabaseSnapshot> points = restorePoints.get(order.id()).orElseGet(() -> {
+            undelivered.requireNone(databases::preparedBranches);
+            return databases.createRestorePoint(
+                    Objects.requireNonNull(order.restorePoint(), "the restore point has no name"));
+        });
         restorePoints.put(order.id(), points);
         return points;
     }

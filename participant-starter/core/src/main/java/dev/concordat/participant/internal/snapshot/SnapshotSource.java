@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.snapshot;
 
+import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.protocol.DatabaseSnapshot;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,9 @@ public interface SnapshotSource extends AutoCloseable {
 
     /** Opens connections in advance, because writers are paused during an export. Call it periodically. */
     void warmUp();
+
+    /** Lists the prepared branches of every participant in the databases, or throws. */
+    List<Gid> preparedBranches();
 
     /** Takes a new snapshot of every database, or throws and holds none. */
     Export export(Duration timeout);

@@ -7,6 +7,7 @@ import dev.concordat.protocol.CutView;
 import dev.concordat.protocol.DatabaseSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +96,8 @@ final class Cuts {
         List<String> channels = pin != null && pin.participant().equals(participant)
                 ? List.of(pin.channel())
                 : leases.live(participant).stream()
+                        .sorted(Comparator.comparing(
+                                lease -> lease.url() == null || lease.url().isEmpty()))
                         .map(lease -> String.valueOf(lease.channel()))
                         .toList();
         // The first poll follows the registration.

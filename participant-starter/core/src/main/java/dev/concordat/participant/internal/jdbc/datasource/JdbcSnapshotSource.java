@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
@@ -81,6 +82,13 @@ public final class JdbcSnapshotSource implements SnapshotSource {
                 }
             }
         }
+    }
+
+    @Override
+    public List<Gid> preparedBranches() {
+        return entries().stream()
+                .flatMap(entry -> entry.database().resource().branches().store().preparedByAnyParticipant().stream())
+                .toList();
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.springframework.dao.DataAccessException;
 /**
  * The branches of one database: opens them, and lists and finishes the prepared ones. A prepared transaction is named
  * by the text of its {@link Gid}, which a dialect may map to the product's own form. Those of other participants are
- * never returned or changed. Failures are {@link DataAccessException}s. Thread-safe.
+ * never changed. Failures are {@link DataAccessException}s. Thread-safe.
  */
 public interface BranchStore {
 
@@ -56,7 +56,10 @@ public interface BranchStore {
     /** Lists the participant's prepared branches, oldest first. */
     List<PreparedBranch> inDoubt(Gid.Owner owner);
 
-    /** Lists the same branches with the tables that they lock, as far as the product shows them. */
+    /** Lists the prepared branches of every participant in this database. Each owner names the deciding cluster. */
+    List<Gid> preparedByAnyParticipant();
+
+    /** Lists the participant's branches with the tables that they lock, as far as the product shows them. */
     List<BlockingBranch> blocking(Gid.Owner owner);
 
     /** Commits a prepared transaction. The effect is {@code DONE} only if the commit is proven. */

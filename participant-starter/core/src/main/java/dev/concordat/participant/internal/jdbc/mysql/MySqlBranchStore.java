@@ -56,6 +56,11 @@ final class MySqlBranchStore implements BranchStore {
                 .toList();
     }
 
+    @Override
+    public List<Gid> preparedByAnyParticipant() {
+        return xaRecover.ofAnyParticipant();
+    }
+
     /** The locks of a prepared transaction cannot be seen without privileges. */
     @Override
     public List<BlockingBranch> blocking(Gid.Owner owner) {

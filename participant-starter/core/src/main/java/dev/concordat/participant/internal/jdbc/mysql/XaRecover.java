@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.protocol.ParticipantName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class XaRecover {
      */
     record Listing(List<Branch> owned, List<Xid> others) {}
 
-    private record Row(String gtrid, String cluster, Duration age) {}
+    private record Row(String gtrid, String participant, String cluster, Duration age) {}
 
     XaRecover(MySqlDatabase database) {
         this.database = database;
@@ -76,13 +77,17 @@ final class XaRecover {
     Listing list(Gid.Owner owner) {
         String prefix = Xid.prefix(owner, database.schema());
         List<Xid> all = all();
-        Map<String, Row> rows = rows(
-                owner,
-                all.stream().filter(xid -> xid.bqual().startsWith(prefix)).toList());
+        String participant = owner.participant().value();
+        Map<String, Row> rows = rows(all.stream()
+                        .filter(xid -> xid.bqual().startsWith(prefix))
+                        .toList())
+                .stream()
+                .filter(row -> row.participant().equals(participant))
+                .collect(Collectors.toMap(Row::gtrid, row -> row, (first, duplicate) -> first));
         List<Branch> owned = new ArrayList<>();
         List<Xid> others = new ArrayList<>();
         for (Xid xid : all) {
-            Row row = rows.getOrDefault(xid.gtrid(), new Row(xid.gtrid(), owner.cluster(), Duration.ZERO));
+            Row row = rows.getOrDefault(xid.gtrid(), new Row(xid.gtrid(), participant, owner.cluster(), Duration.ZERO));
             Optional<Gid> gid = xid.bqual().startsWith(prefix)
                     ? xid.gid(owner, row.cluster(), database.schema())
                     : Optional.empty();
@@ -92,24 +97,36 @@ final class XaRecover {
         return new Listing(owned, others);
     }
 
-    private Map<String, Row> rows(Gid.Owner owner, List<Xid> xids) {
+    /** Returns the branches in this schema. Their names hash the schema with the participant, whom only the fence row names. */
+    List<Gid> ofAnyParticipant() {
+        List<Xid> all = all();
+        return rows(all).stream()
+                .flatMap(row -> all.stream()
+                        .filter(xid -> xid.gtrid().equals(row.gtrid()))
+                        .flatMap(xid -> xid
+                                .gid(
+                                        new Gid.Owner(row.cluster(), new ParticipantName(row.participant())),
+                                        row.cluster(),
+                                        database.schema())
+                                .stream()))
+                .toList();
+    }
+
+    private List<Row> rows(List<Xid> xids) {
         String transactions = xids.stream()
                 .map(xid -> xid.gtrid().split(":", -1)[0])
                 .filter(id -> id.matches("[0-9A-Za-z]+"))
                 .distinct()
                 .collect(Collectors.joining("', '"));
         if (transactions.isEmpty()) {
-            return Map.of();
+            return List.of();
         }
-        String sql = "select concat(transaction_id, ':', branch), coordinator,"
+        String sql = "select concat(transaction_id, ':', branch), participant, coordinator,"
                 + " greatest(0, timestampdiff(microsecond, created_at, utc_timestamp(6))) div 1000 from "
-                + database.fence().name()
-                + " where participant = '" + owner.participant() + "' and transaction_id in ('" + transactions + "')";
-        return database
-                .queryUncommitted(
-                        sql,
-                        (row, number) -> new Row(row.getString(1), row.getString(2), Duration.ofMillis(row.getLong(3))))
-                .stream()
-                .collect(Collectors.toMap(Row::gtrid, row -> row, (first, duplicate) -> first));
+                + database.fence().name() + " where transaction_id in ('" + transactions + "')";
+        return database.queryUncommitted(
+                sql,
+                (row, number) -> new Row(
+                        row.getString(1), row.getString(2), row.getString(3), Duration.ofMillis(row.getLong(4))));
     }
 }

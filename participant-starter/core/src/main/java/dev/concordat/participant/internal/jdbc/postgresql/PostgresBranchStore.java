@@ -71,6 +71,11 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
+    public List<Gid> preparedByAnyParticipant() {
+        return prepared.ofAnyParticipant();
+    }
+
+    @Override
     public List<PreparedBranch> inDoubt(Gid.Owner owner) {
         return prepared.all(owner);
     }

@@ -22,8 +22,7 @@ import org.springframework.jdbc.core.StatementCallback;
 
 /**
  * Lists and finishes this participant's prepared transactions in one database. Lists include those of every role,
- * because a transaction that this service may not finish still exists. Those of other participants are never returned
- * or changed.
+ * because a transaction that this service may not finish still exists. Those of other participants are never changed.
  */
 final class PreparedTransactions {
 
@@ -70,6 +69,16 @@ final class PreparedTransactions {
 
     List<PreparedBranch> all(Gid.Owner owner) {
         return jdbc.query(QUERY, (row, number) -> read(owner, row), Gid.PREFIX).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    List<Gid> ofAnyParticipant() {
+        return jdbc
+                .query(
+                        "select gid from pg_catalog.pg_prepared_xacts where database = current_database()",
+                        (row, number) -> Gid.parse(row.getString(1)))
+                .stream()
                 .flatMap(Optional::stream)
                 .toList();
     }
