@@ -838,6 +838,26 @@ paths:
               schema:
                 $ref: "#/components/schemas/Problem"
   /v1/sagas:
+    get:
+      tags:
+      - Transactions
+      summary: List the active sagas that are not suspended
+      description: The 100 that have been running longest. The process of an old one
+        has probably died.
+      operationId: listRunningSagas
+      responses:
+        "200":
+          description: "the sagas, longest first"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RunningSagas"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
     post:
       tags:
       - Transactions
@@ -864,6 +884,30 @@ paths:
               schema:
                 $ref: "#/components/schemas/Problem"
   /v1/sagas/{id}:
+    get:
+      tags:
+      - Transactions
+      summary: Show whether an active saga is running or suspended
+      operationId: getSaga
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      responses:
+        "200":
+          description: the saga's turn
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SagaView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
     put:
       tags:
       - Transactions
@@ -891,6 +935,72 @@ paths:
                 $ref: "#/components/schemas/TransactionView"
         "200":
           description: already begun
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/sagas/{id}/resume:
+    post:
+      tags:
+      - Transactions
+      summary: Start the next turn of a suspended saga
+      description: Only for the saga's owner. Idempotent for a claim. Aborts the saga
+        if its running turn has exceeded its timeout.
+      operationId: resumeSaga
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ResumeRequest"
+        required: true
+      responses:
+        "200":
+          description: the claim has the turn
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/sagas/{id}/suspend:
+    post:
+      tags:
+      - Transactions
+      summary: "End a turn in a saga, and leave the saga open"
+      description: "Only for the saga's owner. Idempotent: it has no effect once the\
+        \ turn has ended."
+      operationId: suspendSaga
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SuspendRequest"
+        required: true
+      responses:
+        "200":
+          description: the turn has ended
           content:
             application/json:
               schema:
@@ -1678,6 +1788,29 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/BranchRequest"
+    SuspendRequest:
+      type: object
+      properties:
+        turn:
+          type: integer
+          format: int32
+        claim:
+          type: string
+        branches:
+          type: array
+          items:
+            $ref: "#/components/schemas/BranchRequest"
+    ResumeRequest:
+      type: object
+      properties:
+        turn:
+          type: integer
+          format: int32
+        claim:
+          type: string
+        timeout:
+          type: string
+          format: duration
     BranchResult:
       type: object
       properties:
@@ -1961,6 +2094,31 @@ components:
             $ref: "#/components/schemas/TransactionView"
         next:
           type: string
+    RunningSagas:
+      type: object
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/SagaView"
+    SagaView:
+      type: object
+      properties:
+        transaction:
+          type: string
+        name:
+          type: string
+        state:
+          type: string
+        turn:
+          type: integer
+          format: int32
+        since:
+          type: string
+          format: date-time
+        expiresAt:
+          type: string
+          format: date-time
     InstanceView:
       type: object
       properties:

@@ -105,6 +105,26 @@ tests:
       - eval_time: 3m
         alertname: ConcordatSagaBlocked
         exp_alerts: []
+  - name: ConcordatSagaAbandoned is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_sagas_running_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '901+5x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatSagaAbandoned
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: 'A saga has run for over 15 minutes without being suspended or decided, so its process may have died'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-saga-is-abandoned
+  - name: ConcordatSagaAbandoned is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_sagas_running_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '0+5x60'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ConcordatSagaAbandoned
+        exp_alerts: []
   - name: ConcordatParticipantOutOfReach is raised
     interval: 5s
     input_series:

@@ -44,6 +44,14 @@ groups:
           summary: '{{ $value }} sagas cannot cancel a step, so their earlier steps wait'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-saga-is-blocked
 
+      - alert: ConcordatSagaAbandoned
+        expr: max by (job) (concordat_sagas_running_oldest_age_seconds) > 900
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A saga has run for over 15 minutes without being suspended or decided, so its process may have died'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-saga-is-abandoned
+
       - alert: ConcordatParticipantOutOfReach
         expr: max by (job) (concordat_participants_unreachable) > 0
         for: 1m

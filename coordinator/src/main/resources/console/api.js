@@ -64,6 +64,7 @@ export async function download(path) {
 const at = id => `/v1/transactions/${encodeURIComponent(id)}`
 
 export const transactions = filter => get(query('/v1/transactions', filter))
+export const runningSagas = async () => (await get('/v1/sagas')).items
 export const participants = async () => (await get('/v1/participants')).participants
 export const locks = after => get(query('/v1/locks', { after }))
 export const deadlocks = async () => (await get('/v1/deadlocks')).items
@@ -95,6 +96,9 @@ export async function transaction(id, hasHistory) {
       return old
     }
     throw problem
+  }
+  if (known.saga && known.status === 'active') {
+    return { ...known, turn: await get(`/v1/sagas/${encodeURIComponent(id)}`).catch(() => undefined) }
   }
   return (known.summary && await written()) || known
 }

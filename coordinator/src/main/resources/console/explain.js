@@ -98,6 +98,13 @@ export function resolvable(branch, participants) {
 
 const quiet = (headline, next) => ({ tone: 'calm', headline, next, act: false })
 
+/** The threshold of the alert ConcordatSagaAbandoned. */
+const ABANDONED_AFTER = 15 * 60_000
+
+/** Whether the request that runs in a saga has probably died. */
+export const isAbandoned = (turn, now) => turn?.state === 'running'
+  && (Date.parse(turn.expiresAt) < now || Date.parse(turn.since) + ABANDONED_AFTER < now)
+
 function undecided(transaction, now) {
   if (transaction.deadline && Date.parse(transaction.deadline) + PATIENCE < now) {
     return {
@@ -105,6 +112,18 @@ function undecided(transaction, now) {
       headline: 'Its deadline has passed, but it is still undecided.',
       meaning: 'The leader enforces deadlines, so the cluster currently has no leader.',
       next: 'See under Cluster which nodes are missing, and start them.',
+      act: false,
+    }
+  }
+  if (transaction.turn?.state === 'suspended') {
+    return quiet('It is suspended, and waits for a request that resumes it.', 'Nothing to do. If it is not committed before its deadline, it is aborted.')
+  }
+  if (isAbandoned(transaction.turn, now)) {
+    return {
+      tone: 'warning',
+      headline: 'It is not suspended, and its request may have died.',
+      meaning: 'No other request can resume it, and its steps stay in effect until its deadline.',
+      next: 'Check whether the request is still running. If it is not, cancel the steps with the command abort.',
       act: false,
     }
   }

@@ -5,8 +5,8 @@
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
-import { live } from '../live.js'
-import { cure, errorInWords, resolvable } from '../explain.js'
+import { live, now } from '../live.js'
+import { cure, errorInWords, isAbandoned, resolvable } from '../explain.js'
 import { ago, list, plural, since } from '../format.js'
 import { empty, forOperators, icon, loading, onlyOperators, state, table, transactionLink } from '../ui.js'
 import { resolveButton, retryButton } from '../actions.js'
@@ -84,13 +84,29 @@ const undecided = ({ transactions, branches, items }) => html`
     ${transactions > items.length ? html`<p class="muted">and ${plural(transactions - items.length, 'more transaction')}.</p>` : nothing}
   </section>`
 
+const ABANDONED = [
+  { title: 'Saga', cell: saga => transactionLink(saga.transaction, saga.name) },
+  { title: 'Began or resumed', cell: saga => ago(saga.since) },
+]
+
+const abandoned = sagas => html`
+  <section class="group">
+    <header><div>
+      <h2>${icon('triangle', 'warn')} ${plural(sagas.length, 'saga is', 'sagas are')} neither suspended nor decided</h2>
+      <p><strong>Next:</strong> Check whether its request is still running. If it is not, abort the saga to cancel its steps.</p>
+    </div></header>
+    ${table('Abandoned sagas', ABANDONED, sagas, saga => saga.transaction)}
+  </section>`
+
 export default ({ paint }) => {
   let participants
+  let sagas = []
   const done = deeds()
   return {
     title: () => 'In doubt',
     async poll() {
       participants = await api.participants().catch(() => participants)
+      sagas = (await api.runningSagas().catch(() => sagas)).filter(saga => isAbandoned(saga, now()))
       await done.poll()
       paint()
     },
@@ -104,9 +120,10 @@ export default ({ paint }) => {
           ${stuck.transactions ? onlyOperators('To retry, or to record what you found,') : nothing}
           ${stuck.undecided ? html`<p class="callout alarm">${plural(stuck.undecided, 'transaction is', 'transactions are')} past the deadline and still undecided: see <a href="/console/cluster">Cluster</a>.</p>` : nothing}
           ${stuck.inquired.transactions ? undecided(stuck.inquired) : nothing}
+          ${sagas.length ? abandoned(sagas) : nothing}
           ${stuck.debtors.map(debtor => group(debtor, participants))}
           ${stuck.moreDebtors ? html`<p>and ${plural(stuck.moreDebtors, 'more participant')}.</p>` : nothing}
-          ${stuck.transactions + stuck.undecided + stuck.inquired.transactions === 0 ? empty('Nothing is stuck', 'Every decision has been executed, or is being delivered. Stuck transactions appear here automatically.') : nothing}
+          ${stuck.transactions + stuck.undecided + stuck.inquired.transactions + sagas.length === 0 ? empty('Nothing is stuck', 'Every decision has been executed, or is being delivered. Stuck transactions appear here automatically.') : nothing}
           ${live.pulse?.leader && live.pulse.leader !== live.pulse.node ? html`<p class="muted">Each node lists only the undecided branches that
             participants inquire about there. Most inquire at the leader, ${live.pulse.leader}. The <code>status</code> command checks all nodes.</p>` : nothing}
           ${done.view()}`}`

@@ -126,6 +126,7 @@ export default ({ paint, argument: id }) => {
       ${matter()}
       <dl class="facts">
         ${fact('Created', at(shown.createdAt))}
+        ${fact(shown.turn?.state === 'suspended' ? 'Suspended' : 'Running since', shown.turn && at(shown.turn.since))}
         ${fact('Decided', shown.decidedAt && html`to ${shown.decision}, ${at(shown.decidedAt)}`)}
         ${fact('Ended', shown.completedAt && at(shown.completedAt))}
         ${fact('Took', shown.completedAt ? duration(Date.parse(shown.completedAt) - Date.parse(shown.createdAt)) : html`${since(shown.createdAt)} so far`)}

@@ -31,6 +31,8 @@ final class OperatorActions {
             case BEGUN,
                     BRANCH_ENLISTED,
                     BRANCH_VOTED,
+                    SUSPENDED,
+                    RESUMED,
                     COMMIT_DECIDED,
                     ABORT_DECIDED,
                     BRANCH_ACKNOWLEDGED,

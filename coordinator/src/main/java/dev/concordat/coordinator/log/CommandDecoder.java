@@ -25,6 +25,8 @@ final class CommandDecoder {
         return switch (from.getKindCase()) {
             case BEGIN -> decode(from.getBegin());
             case ENLIST -> decode(from.getEnlist());
+            case SUSPEND -> TurnCodec.decode(from.getSuspend());
+            case RESUME -> TurnCodec.decode(from.getResume());
             case DECIDE_COMMIT -> decode(from.getDecideCommit());
             case DECIDE_ABORT -> decode(from.getDecideAbort());
             case ABORT_IF_EXPIRED -> decode(from.getAbortIfExpired());

@@ -16,6 +16,8 @@ final class CommandEncoder {
         switch (command) {
             case Command.Begin typed -> builder.setBegin(encode(typed));
             case Command.Enlist typed -> builder.setEnlist(encode(typed));
+            case Command.Suspend typed -> builder.setSuspend(TurnCodec.encode(typed));
+            case Command.Resume typed -> builder.setResume(TurnCodec.encode(typed));
             case Command.DecideCommit typed -> builder.setDecideCommit(encode(typed));
             case Command.DecideAbort typed -> builder.setDecideAbort(encode(typed));
             case Command.AbortIfExpired typed -> builder.setAbortIfExpired(encode(typed));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
+ * Level 9: the turns of a saga.
  */
 public final class FeatureLevels {
 
@@ -30,7 +31,8 @@ public final class FeatureLevels {
     private static final int LOCKS = 6;
     private static final int SAGAS = 8;
     private static final int DOCUMENTS = 8;
-    private static final int NEWEST = 8;
+    private static final int TURNS = 9;
+    private static final int NEWEST = 9;
 
     private FeatureLevels() {}
 
@@ -57,6 +59,11 @@ public final class FeatureLevels {
     /** Returns the level required to write sagas and their steps. */
     public static int neededBySagas() {
         return SAGAS;
+    }
+
+    /** Returns the level required to suspend and resume sagas. */
+    public static int neededByTurns() {
+        return TURNS;
     }
 
     /** Returns the level required to write an entry that contains other entries. */
@@ -113,6 +120,8 @@ public final class FeatureLevels {
                         neededBy(decide.operator()),
                         neededBy(decide.trace()));
             case Command.Begin begin -> begin.saga() ? SAGAS : neededBy(begin.owner());
+            case Command.Suspend suspend -> TURNS;
+            case Command.Resume resume -> TURNS;
             case Command.Retry retry -> neededBy(retry.operator());
             case Command.RecordAction record -> OWNERS;
             case Command.AbortIfExpired other -> FIRST;

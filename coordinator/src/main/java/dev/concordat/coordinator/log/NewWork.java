@@ -18,6 +18,7 @@ public final class NewWork {
     public static boolean startsWork(Command command) {
         return command instanceof Command.Begin
                 || command instanceof Command.Enlist
+                || command instanceof Command.Resume
                 || command instanceof Command.DecideCommit
                 || (command instanceof Command.WriteDocument write && write.expectedVersion() == Document.ABSENT)
                 || (command instanceof Command.Locking locking && locking.operation() instanceof LockOperation.Acquire);

@@ -49,7 +49,7 @@ final class TransactionDecoder {
         Branches branches = new Branches(ValueCodec.mapAll(from.getBranchesList(), TransactionDecoder::decode));
         Timeline timeline = new Timeline(ValueCodec.mapAll(from.getTimelineList(), TransactionDecoder::decode));
         return switch (from.getPhaseCase()) {
-            case ACTIVE -> new Active(header, branches, timeline);
+            case ACTIVE -> new Active(header, branches, timeline, TurnCodec.decode(from.getActive()));
             case COMMITTING ->
                 new Committing(header, new LogTime(from.getCommitting().getDecidedAtMillis()), branches, timeline);
             case ABORTING -> aborting(from.getAborting(), header, branches, timeline);
@@ -164,6 +164,8 @@ final class TransactionDecoder {
             case EVENT_KIND_BEGUN -> TransactionEvent.Kind.BEGUN;
             case EVENT_KIND_BRANCH_ENLISTED -> TransactionEvent.Kind.BRANCH_ENLISTED;
             case EVENT_KIND_BRANCH_VOTED -> TransactionEvent.Kind.BRANCH_VOTED;
+            case EVENT_KIND_SUSPENDED -> TransactionEvent.Kind.SUSPENDED;
+            case EVENT_KIND_RESUMED -> TransactionEvent.Kind.RESUMED;
             case EVENT_KIND_COMMIT_DECIDED -> TransactionEvent.Kind.COMMIT_DECIDED;
             case EVENT_KIND_ABORT_DECIDED -> TransactionEvent.Kind.ABORT_DECIDED;
             case EVENT_KIND_BRANCH_ACKNOWLEDGED -> TransactionEvent.Kind.BRANCH_ACKNOWLEDGED;

@@ -34,7 +34,7 @@ final class TransactionEncoder {
         transaction.branches().all().forEach(branch -> builder.addBranches(encode(branch)));
         transaction.timeline().events().forEach(event -> builder.addTimeline(encode(event)));
         switch (transaction) {
-            case Active phase -> builder.setActive(TransactionRecord.Active.getDefaultInstance());
+            case Active phase -> builder.setActive(TurnCodec.encode(phase.storedTurn()));
             case Committing phase ->
                 builder.setCommitting(TransactionRecord.Committing.newBuilder()
                         .setDecidedAtMillis(phase.decidedAt().millis()));
@@ -155,6 +155,8 @@ final class TransactionEncoder {
             case BEGUN -> EventKindRecord.EVENT_KIND_BEGUN;
             case BRANCH_ENLISTED -> EventKindRecord.EVENT_KIND_BRANCH_ENLISTED;
             case BRANCH_VOTED -> EventKindRecord.EVENT_KIND_BRANCH_VOTED;
+            case SUSPENDED -> EventKindRecord.EVENT_KIND_SUSPENDED;
+            case RESUMED -> EventKindRecord.EVENT_KIND_RESUMED;
             case COMMIT_DECIDED -> EventKindRecord.EVENT_KIND_COMMIT_DECIDED;
             case ABORT_DECIDED -> EventKindRecord.EVENT_KIND_ABORT_DECIDED;
             case BRANCH_ACKNOWLEDGED -> EventKindRecord.EVENT_KIND_BRANCH_ACKNOWLEDGED;

@@ -13,6 +13,7 @@ import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Lock;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.TransactionTable;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
 import io.micrometer.core.instrument.Counter;
@@ -72,6 +73,8 @@ final class CoordinatorMeters implements AppliedListener {
         gauge(CoordinatorMetric.OUTSTANDING, () -> log.applied().countOutstanding());
         gauge(CoordinatorMetric.HAZARDS, () -> outstanding().hazards());
         gauge(CoordinatorMetric.ACTIVE_SAGAS, () -> log.applied().table().activeSagas());
+        gauge(CoordinatorMetric.SUSPENDED_SAGAS, this::suspendedSagas);
+        gauge(CoordinatorMetric.OLDEST_RUNNING_SAGA, this::oldestRunningSaga);
         gauge(CoordinatorMetric.COMPENSATING_SAGAS, () -> outstanding().compensating());
         gauge(CoordinatorMetric.BLOCKED_SAGAS, () -> outstanding().blocked());
         gauge(
@@ -81,6 +84,18 @@ final class CoordinatorMeters implements AppliedListener {
                 CoordinatorMetric.UNREACHABLE,
                 () -> log.applied().directory().outages().size());
         gauge(CoordinatorMetric.FEATURE_LEVEL, () -> log.applied().nodes().level());
+    }
+
+    private int suspendedSagas() {
+        TransactionTable table = log.applied().table();
+        return table.activeSagas() - table.runningSagas().size();
+    }
+
+    private double oldestRunningSaga() {
+        return secondsSince(log.applied().table().longestRunningSagas(1).stream()
+                .map(saga -> saga.turn().since())
+                .findFirst()
+                .orElse(null));
     }
 
     private void registerLockGauges() {

@@ -19,6 +19,12 @@ public enum CoordinatorMetric implements MeterDocumentation {
             Meter.Type.GAUGE,
             "Transactions begun or decided, and not completed, except for active sagas"),
     ACTIVE_SAGAS("concordat.sagas.active", Meter.Type.GAUGE, "Sagas that are begun and not decided"),
+    SUSPENDED_SAGAS("concordat.sagas.suspended", Meter.Type.GAUGE, "Active sagas that wait to be resumed"),
+    OLDEST_RUNNING_SAGA(
+            "concordat.sagas.running.oldest.age",
+            Meter.Type.GAUGE,
+            "Seconds since the longest-running saga was begun or resumed; 0 if all are suspended",
+            "seconds"),
     COMPENSATING_SAGAS("concordat.sagas.compensating", Meter.Type.GAUGE, "Sagas with a step that is not cancelled yet"),
     BLOCKED_SAGAS(
             "concordat.sagas.blocked",

@@ -97,6 +97,13 @@ final class Rejections {
                                 + " how long a branch may stay prepared: make the work a step, or shorten the timeout."
                                 + " Nothing was decided.")
                         .withTransaction(refusal.transaction());
+            case Rejection.TurnConflict conflict ->
+                Problem.SAGA_CONFLICT
+                        .because("The saga is " + (conflict.current().suspended() ? "suspended after" : "running in")
+                                + " turn " + conflict.current().number()
+                                + ", which this request does not fit: read the saga, and resume it once it is"
+                                + " suspended. Nothing was done.")
+                        .withTransaction(conflict.transaction());
             case Rejection.BranchUnknown unknown ->
                 Problem.BRANCH_UNKNOWN
                         .because("The transaction has no branch " + unknown.branch()

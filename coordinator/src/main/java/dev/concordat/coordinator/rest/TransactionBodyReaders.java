@@ -20,9 +20,12 @@ import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ResolveRequest;
+import dev.concordat.protocol.ResumeRequest;
+import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +53,10 @@ final class TransactionBodyReaders implements BodyReaders {
                 this::begin,
                 SagaRequest.class,
                 this::saga,
+                SuspendRequest.class,
+                this::suspend,
+                ResumeRequest.class,
+                TransactionBodyReaders::resume,
                 BranchRequest.class,
                 this::branch,
                 CommitRequest.class,
@@ -80,6 +87,20 @@ final class TransactionBodyReaders implements BodyReaders {
                 fields.optionalValue(
                         "timeout",
                         text -> Durations.parse(text, sagaLimits.maxLifetime(), "concordat.max-saga-lifetime")));
+    }
+
+    private SuspendRequest suspend(JsonFields fields) {
+        return new SuspendRequest(
+                fields.index("turn", Integer.MAX_VALUE),
+                fields.optionalText("claim", Texts.MAX_NAME),
+                branches(fields));
+    }
+
+    private static ResumeRequest resume(JsonFields fields) {
+        return new ResumeRequest(
+                fields.index("turn", Integer.MAX_VALUE),
+                fields.text("claim", Texts.MAX_NAME),
+                fields.value("timeout", text -> Durations.parse(text, ChronoUnit.FOREVER.getDuration())));
     }
 
     private BranchRequest branch(JsonFields fields) {

@@ -27,6 +27,7 @@ import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.FinishesHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.StarterAgent;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -106,7 +108,9 @@ final class TransactionController {
         if (!mayRead(Callers.of(http), transaction)) {
             throw Rejections.problem(new Rejection.NotOwner(transaction.id()));
         }
-        return viewMapper.of(transaction);
+        return StarterAgent.NAME.equals(http.getHeader(HttpHeaders.USER_AGENT))
+                ? viewMapper.forStarter(transaction)
+                : viewMapper.of(transaction);
     }
 
     /** If a called service began a transaction with a lock, its initiator is unknown until the decision. */

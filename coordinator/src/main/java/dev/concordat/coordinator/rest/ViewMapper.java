@@ -12,18 +12,25 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.TransactionEvent;
+import dev.concordat.coordinator.transaction.Turn;
+import dev.concordat.coordinator.transaction.TurnMarkers;
 import dev.concordat.coordinator.transaction.Undelivered;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.LeaseView;
+import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.TimelineEvent;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.Vote;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -38,6 +45,33 @@ public final class ViewMapper {
     }
 
     public TransactionView of(GlobalTransaction transaction) {
+        return of(transaction, List.of());
+    }
+
+    /** Adds the marker branch without which a starter of fd425c5c would not resume a suspended saga (ADR 84). */
+    TransactionView forStarter(GlobalTransaction transaction) {
+        BranchId marker = transaction instanceof Active saga && saga.isSaga() ? TurnMarkers.missingIn(saga) : null;
+        if (marker == null) {
+            return of(transaction);
+        }
+        String readOnly = Vote.READ_ONLY.wireName();
+        return of(
+                transaction,
+                List.of(new BranchView(marker.value(), "concordat", readOnly, readOnly, 0, null, null, null)));
+    }
+
+    static SagaView turnOf(Active saga) {
+        Turn turn = saga.turn();
+        return new SagaView(
+                saga.id().value(),
+                saga.header().name(),
+                turn.suspended() ? SagaView.SUSPENDED : SagaView.RUNNING,
+                turn.number(),
+                turn.since().instant(),
+                instant(turn.expiresAt()));
+    }
+
+    private TransactionView of(GlobalTransaction transaction, List<BranchView> added) {
         AbortReason reason = reasonOf(transaction);
         TraceParent trace = transaction.header().trace();
         return new TransactionView(
@@ -52,8 +86,9 @@ public final class ViewMapper {
                 transaction instanceof Finished finished
                         ? finished.completedAt().instant()
                         : null,
-                transaction.branches().all().stream()
-                        .map(branch -> of(transaction, branch))
+                Stream.concat(
+                                transaction.branches().all().stream().map(branch -> of(transaction, branch)),
+                                added.stream())
                         .toList(),
                 transaction.timeline().events().stream().map(ViewMapper::of).toList(),
                 transaction.timeline().isSummary() ? true : null,

@@ -116,6 +116,21 @@ public final class Coordinator {
         return ownerStamping.execute(requester, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
     }
 
+    /** Whether every node can read the commands that suspend and resume a saga. */
+    public boolean supportsTurns() {
+        return isActive(FeatureLevels.neededByTurns());
+    }
+
+    /** Suspends a saga, which not even an operator can do for its owner. {@link #supportsTurns} must be true. */
+    public Reply suspend(Command.Suspend command) {
+        return log.apply(command);
+    }
+
+    /** Resumes a saga, on the same terms as {@link #suspend}. */
+    public Reply resume(Command.Resume command) {
+        return log.apply(command);
+    }
+
     /**
      * Decides the transaction, requesting any missing votes, and waits for a commit to complete if the request asks for it.
      *

@@ -4,8 +4,20 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction that has begun and is not decided yet. Its header always has a deadline. */
-public record Active(Header header, Branches branches, Timeline timeline) implements GlobalTransaction {
+/**
+ * A transaction that has begun and is not decided yet. Its header always has a deadline.
+ *
+ * @param storedTurn null until a command has suspended or resumed the saga
+ */
+public record Active(
+        Header header,
+        Branches branches,
+        Timeline timeline,
+        @Nullable Turn storedTurn) implements GlobalTransaction {
+
+    public Active(Header header, Branches branches, Timeline timeline) {
+        this(header, branches, timeline, null);
+    }
 
     public Active {
         if (header.deadline() == null) {
@@ -29,6 +41,20 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
             throw new IllegalStateException("I8: an active transaction has a deadline");
         }
         return deadline;
+    }
+
+    /** Returns the current or latest turn of this saga. */
+    public Turn turn() {
+        return storedTurn == null ? TurnMarkers.turnOf(this) : storedTurn;
+    }
+
+    Active with(Turn turn) {
+        return new Active(header, branches, timeline, turn);
+    }
+
+    /** Returns a copy with the changed turn, and records the change in the timeline. */
+    Active withEvent(Turn turn, TransactionEvent.Kind kind) {
+        return new Active(header, branches, timeline.plus(turn.since(), kind, null), turn);
     }
 
     boolean isExpired(LogTime now) {
@@ -59,12 +85,12 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
                         now, TransactionEvent.Kind.BRANCH_VOTED, branch.id().value());
             }
         }
-        return new Active(header, merged, newTimeline);
+        return new Active(header, merged, newTimeline, storedTurn);
     }
 
     /** Returns a copy that records the trace of the deciding request, if there is one. */
     Active withTrace(@Nullable TraceParent trace) {
-        return trace == null ? this : new Active(header.withTrace(trace), branches, timeline);
+        return trace == null ? this : new Active(header.withTrace(trace), branches, timeline, storedTurn);
     }
 
     Decided abort(AbortReason reason, @Nullable String text, Branches merged, LogTime now) {

@@ -54,6 +54,35 @@ public sealed interface Command {
     }
 
     /**
+     * Ends a saga's turn and adds the votes of its branches, or skips a turn that has not started.
+     *
+     * @param claim as in the turn's {@link Resume}; null for turn 0
+     */
+    record Suspend(
+            TransactionId id,
+            int turn,
+            @Nullable String claim,
+            List<BranchSpec> branches,
+            @Nullable String owner) implements OfTransaction {
+
+        public Suspend {
+            branches = List.copyOf(branches);
+        }
+    }
+
+    /**
+     * Starts the next turn of a suspended saga, or aborts a saga whose running turn has expired.
+     *
+     * @param claim a unique name, by which a duplicate of the command is recognized
+     */
+    record Resume(
+            TransactionId id,
+            int turn,
+            String claim,
+            Duration timeout,
+            @Nullable String owner) implements OfTransaction {}
+
+    /**
      * Decides to commit the given and the enlisted branches, all of which must have voted (R3).
      *
      * @param branches the caller's branch list, plus the votes of the voting round if there was one

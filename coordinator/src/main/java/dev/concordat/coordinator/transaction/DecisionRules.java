@@ -48,7 +48,7 @@ final class DecisionRules {
     private static Active withOwnerIfAbsent(CoordinatorState state, Active active, @Nullable String decider) {
         Header header = active.header();
         return header.owner() == null && state.nodes().hasRevisedLocks()
-                ? new Active(header.withOwner(decider), active.branches(), active.timeline())
+                ? new Active(header.withOwner(decider), active.branches(), active.timeline(), active.storedTurn())
                 : active;
     }
 
@@ -100,7 +100,7 @@ final class DecisionRules {
         };
     }
 
-    private static Transition repeatCommit(CoordinatorState state, Decided decided, List<BranchSpec> specs) {
+    static Transition repeatCommit(CoordinatorState state, Decided decided, List<BranchSpec> specs) {
         return switch (decided.branches().merge(specs)) {
             case Branches.Merge.Conflict conflict ->
                 state.rejected(new Rejection.BranchConflict(decided.id(), conflict.branch()));

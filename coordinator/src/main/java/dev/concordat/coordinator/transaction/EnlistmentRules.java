@@ -59,20 +59,27 @@ final class EnlistmentRules {
     }
 
     private static Transition enlist(CoordinatorState state, Active active, BranchSpec branch) {
-        return switch (active.branches().merge(List.of(branch))) {
+        boolean changesTurn = active.storedTurn() != null
+                && TurnMarkers.isMarker(branch.branch())
+                && active.branches().find(branch.branch()) == null;
+        return changesTurn ? TurnMarkers.enlist(state, active, branch) : add(state, active, List.of(branch));
+    }
+
+    /** Stores the transaction, which may have a new turn, with the added branches and votes. A rejection stores neither. */
+    static Transition add(CoordinatorState state, Active active, List<BranchSpec> branches) {
+        return switch (active.branches().merge(branches)) {
             case Branches.Merge.Conflict conflict ->
                 state.rejected(new Rejection.BranchConflict(active.id(), conflict.branch()));
             case Branches.Merge.Merged merged -> {
-                if (merged.branches().equals(active.branches())) {
+                Active changed = active.with(merged.branches(), state.now());
+                if (changed.equals(state.find(active.id()))) {
                     yield state.unchanged(active);
                 }
                 if (merged.branches().all().size() > Limits.MAX_BRANCHES) {
                     yield state.rejected(new Rejection.TooManyBranches(active.id()));
                 }
                 Rejection refusal = active.refusalOf(merged.branches());
-                yield refusal != null
-                        ? state.rejected(refusal)
-                        : state.stored(active.with(merged.branches(), state.now()), List.of());
+                yield refusal != null ? state.rejected(refusal) : state.stored(changed, List.of());
             }
         };
     }

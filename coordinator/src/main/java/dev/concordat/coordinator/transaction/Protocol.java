@@ -23,6 +23,8 @@ public final class Protocol {
         return switch (command) {
             case Command.Begin begin -> EnlistmentRules.begin(state, begin);
             case Command.Enlist enlist -> EnlistmentRules.enlist(state, enlist);
+            case Command.Suspend suspend -> TurnRules.suspend(state, suspend);
+            case Command.Resume resume -> TurnRules.resume(state, resume);
             case Command.DecideCommit decide -> DecisionRules.commit(state, decide);
             case Command.DecideAbort decide -> DecisionRules.abort(state, decide);
             case Command.AbortIfExpired expire -> DecisionRules.expire(state, expire);

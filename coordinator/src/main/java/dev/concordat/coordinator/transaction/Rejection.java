@@ -42,6 +42,9 @@ public sealed interface Rejection {
     /** The branch is not a step, and the saga's timeout exceeds {@code max-lifetime}. */
     record OnlySteps(TransactionId transaction, BranchId branch) implements Rejection {}
 
+    /** The command does not fit the saga's current turn. */
+    record TurnConflict(TransactionId transaction, Turn current) implements Rejection {}
+
     /** The transaction has no such branch. */
     record BranchUnknown(TransactionId transaction, BranchId branch) implements Rejection {}
 

@@ -11,6 +11,8 @@ public record TransactionEvent(
         BEGUN("begun", true),
         BRANCH_ENLISTED("branch-enlisted", true),
         BRANCH_VOTED("branch-voted", true),
+        SUSPENDED("suspended", false),
+        RESUMED("resumed", false),
         COMMIT_DECIDED("commit-decided", true),
         ABORT_DECIDED("abort-decided", true),
         BRANCH_ACKNOWLEDGED("branch-acknowledged", true),

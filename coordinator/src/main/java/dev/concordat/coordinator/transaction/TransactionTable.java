@@ -22,6 +22,7 @@ import org.pcollections.TreePSet;
  * @param unfinished the active, committing and aborting transactions, except for active sagas: there may be very
  *     many of those for weeks, and scans of this index need none of them
  * @param activeSagas the number of active sagas
+ * @param runningSagas the active sagas that are not suspended, by the start of their turn
  * @param deadlines the active transactions, by deadline
  * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
  * @param presumedAborts the transactions that may be forgotten but not summarized, by the start of their retention:
@@ -34,6 +35,7 @@ public record TransactionTable(
         TreePMap<TransactionId, GlobalTransaction> byId,
         TreePSet<TransactionId> unfinished,
         int activeSagas,
+        TreePSet<DueEntry> runningSagas,
         TreePSet<DueEntry> deadlines,
         TreePSet<DueEntry> retained,
         TreePSet<DueEntry> presumedAborts,
@@ -62,6 +64,7 @@ public record TransactionTable(
                 TreePSet.empty(BY_TIME),
                 TreePSet.empty(BY_TIME),
                 TreePSet.empty(BY_TIME),
+                TreePSet.empty(BY_TIME),
                 summaries,
                 lostUntil);
     }
@@ -78,6 +81,7 @@ public record TransactionTable(
         TreeSet<DueEntry> active = new TreeSet<>(BY_TIME);
         TreeSet<DueEntry> finished = new TreeSet<>(BY_TIME);
         TreeSet<DueEntry> aborting = new TreeSet<>(BY_TIME);
+        TreeSet<DueEntry> running = new TreeSet<>(BY_TIME);
         int sagas = 0;
         for (GlobalTransaction transaction : transactions) {
             TransactionId id = transaction.id();
@@ -87,6 +91,7 @@ public record TransactionTable(
             IndexKeys keys = indexKeysOf(transaction);
             addIfPresent(open, keys.unfinished());
             sagas += keys.activeSagas();
+            addIfPresent(running, keys.running());
             addIfPresent(active, keys.deadline());
             addIfPresent(finished, keys.retained());
             addIfPresent(aborting, keys.presumedAborts());
@@ -95,6 +100,7 @@ public record TransactionTable(
                 TreePMap.fromSortedMap(all),
                 TreePSet.fromSortedSet(open),
                 sagas,
+                TreePSet.fromSortedSet(running),
                 TreePSet.fromSortedSet(active),
                 TreePSet.fromSortedSet(finished),
                 TreePSet.fromSortedSet(aborting),
@@ -126,6 +132,18 @@ public record TransactionTable(
     public @Nullable GlobalTransaction find(TransactionId id) {
         GlobalTransaction full = byId.get(id);
         return full == null ? summaries.find(id) : full;
+    }
+
+    /** Returns the active sagas that are not suspended, the one with the oldest turn first. */
+    public List<Active> longestRunningSagas(int limit) {
+        List<Active> sagas = new ArrayList<>();
+        for (DueEntry entry : runningSagas) {
+            if (sagas.size() == limit) {
+                break;
+            }
+            sagas.add((Active) Objects.requireNonNull(byId.get(entry.id())));
+        }
+        return sagas;
     }
 
     /** Returns every transaction, full or summarized, that completed at or after {@code time}, in no defined order. */
@@ -180,6 +198,7 @@ public record TransactionTable(
                 changed,
                 reindexed(unfinished, from.unfinished(), to.unfinished()),
                 activeSagas - from.activeSagas() + to.activeSagas(),
+                reindexed(runningSagas, from.running(), to.running()),
                 reindexed(deadlines, from.deadline(), to.deadline()),
                 reindexed(retained, from.retained(), to.retained()),
                 reindexed(presumedAborts, from.presumedAborts(), to.presumedAborts()),
@@ -204,7 +223,7 @@ public record TransactionTable(
 
     private TransactionTable withSummaries(Summaries changed) {
         return new TransactionTable(
-                byId, unfinished, activeSagas, deadlines, retained, presumedAborts, changed, lostUntil);
+                byId, unfinished, activeSagas, runningSagas, deadlines, retained, presumedAborts, changed, lostUntil);
     }
 
     /** Replaces these finished transactions with their summaries. */
@@ -254,7 +273,17 @@ public record TransactionTable(
             @Nullable TransactionId unfinished,
             @Nullable DueEntry deadline,
             @Nullable DueEntry retained,
-            @Nullable DueEntry presumedAborts) {
+            @Nullable DueEntry presumedAborts,
+            @Nullable DueEntry running) {
+
+        IndexKeys(
+                @Nullable TransactionId unfinished,
+                @Nullable DueEntry deadline,
+                @Nullable DueEntry retained,
+                @Nullable DueEntry presumedAborts) {
+            this(unfinished, deadline, retained, presumedAborts, null);
+        }
+
         static final IndexKeys NONE = new IndexKeys(null, null, null, null);
 
         /** Returns 1 for an active saga, and otherwise 0. */
@@ -271,13 +300,23 @@ public record TransactionTable(
         TransactionId id = transaction.id();
         return switch (transaction) {
             case Active active ->
-                new IndexKeys(active.isSaga() ? null : id, new DueEntry(active.deadline(), id), null, null);
+                new IndexKeys(
+                        active.isSaga() ? null : id,
+                        new DueEntry(active.deadline(), id),
+                        null,
+                        null,
+                        runningKeyOf(active));
             case Undelivered undelivered -> new IndexKeys(id, null, null, retention);
             case Finished finished ->
                 isOldSaga(finished)
                         ? new IndexKeys(null, null, null, retention)
                         : new IndexKeys(null, null, retention, null);
         };
+    }
+
+    private static @Nullable DueEntry runningKeyOf(Active active) {
+        Turn turn = active.isSaga() ? active.turn() : null;
+        return turn == null || turn.suspended() ? null : new DueEntry(turn.since(), active.id());
     }
 
     /** Summaries are forgotten in blocks of adjacent ids, so a steady supply of old ids would keep old blocks for weeks. */

@@ -178,6 +178,24 @@ class ConsoleTest {
     }
 
     @Test
+    void suspendedSagaDiffersFromOneWhoseRequestHasDied() {
+        String id = call("POST", "/v1/sagas", "{\"timeout\":\"1h\"}").text("transaction");
+        call("POST", "/v1/sagas/" + id + "/suspend", "{\"turn\":0}");
+        try (View view = browser.open(OPERATOR, device("phone"))) {
+            Page page = view.page();
+            page.navigate(node.base() + "/console/transactions/" + id);
+            assertThat(page.getByText("It is suspended")).isAttached(LONG_WAIT);
+
+            call("POST", "/v1/sagas/" + id + "/resume", "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"1ms\"}");
+            assertThat(page.getByText("its request may have died")).isAttached(LONG_WAIT);
+            page.navigate(node.base() + "/console/in-doubt");
+            assertThat(page.getByText(id)).isAttached(LONG_WAIT);
+        } finally {
+            call("POST", "/v1/transactions/" + id + "/abort", "{}");
+        }
+    }
+
+    @Test
     void sagaShowsItsStepsAndTheirProgress() throws IOException {
         String id = call("POST", "/v1/sagas", "{\"timeout\":\"1h\"}").text("transaction");
         String path = "/v1/transactions/" + id;

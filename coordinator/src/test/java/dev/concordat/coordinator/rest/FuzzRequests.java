@@ -37,6 +37,11 @@ final class FuzzRequests {
             new Operation("POST", "/v1/transactions", "{\"name\":\"n\",\"timeout\":\"PT30S\"}"),
             new Operation("POST", "/v1/sagas", "{\"name\":\"n\",\"timeout\":\"P2D\"}"),
             new Operation("PUT", "/v1/sagas/{id}", "{\"name\":\"n\",\"timeout\":\"PT30S\"}"),
+            new Operation("GET", "/v1/sagas", null),
+            new Operation("GET", "/v1/sagas/{id}", null),
+            new Operation(
+                    "POST", "/v1/sagas/{id}/suspend", "{\"turn\":1,\"claim\":\"c\",\"branches\":[" + BRANCH + "]}"),
+            new Operation("POST", "/v1/sagas/{id}/resume", "{\"turn\":1,\"claim\":\"c\",\"timeout\":\"PT30S\"}"),
             new Operation("GET", "/v1/transactions", null),
             new Operation("GET", "/v1/transactions/{id}", null),
             new Operation("POST", "/v1/transactions/{id}/branches", BRANCH),

@@ -142,6 +142,32 @@ class SagaApiTest {
         assertThat(waiter.get().status()).isEqualTo(200);
     }
 
+    @Test
+    void suspensionIsVisibleInTheSagasViewAndTheMetricsAndAsAMarkerOnlyToStarters() {
+        String id = beginSaga();
+        String saga = "/v1/sagas/" + id;
+        assertThat(node.get("/v1/sagas").response().body()).contains(id);
+        eventually(() -> gauge("concordat_sagas_running_oldest_age_seconds") > 0);
+
+        assertThat(node.post(saga + "/suspend", "{\"turn\":0}").status()).isEqualTo(200);
+        assertThat(node.get(saga).text("state")).isEqualTo("suspended");
+        assertThat(node.get("/v1/sagas").response().body()).doesNotContain(id);
+        assertThat(gauge("concordat_sagas_suspended")).isOne();
+        assertThat(node.get("/v1/transactions/" + id).json().path("branches")).isEmpty();
+        assertThat(node.send("GET", "/v1/transactions/" + id, null, "User-Agent", "concordat-starter")
+                        .json()
+                        .findValuesAsString("branch"))
+                .containsExactly("suspended.1");
+
+        String resume = "{\"turn\":1,\"claim\":\"a\",\"timeout\":\"5m\"}";
+        assertThat(node.post(saga + "/resume", resume).status()).isEqualTo(200);
+        assertThat(node.post(saga + "/resume", resume.replace("\"a", "\"b")).slug())
+                .isEqualTo("saga-conflict");
+        assertThat(node.get(saga).text("state")).isEqualTo("running");
+        post(id, "abort", "{}");
+        assertThat(node.post(saga + "/resume", resume).slug()).isEqualTo("transaction-aborted");
+    }
+
     private static double gauge(String name) {
         return node.get("/actuator/prometheus")
                 .response()

@@ -10,11 +10,13 @@ import dev.concordat.coordinator.dispatch.SteppedDispatcher;
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.log.SnapshotCodec;
 import dev.concordat.coordinator.runtime.AppliedListener;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Delivery;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Policy;
 import dev.concordat.coordinator.transaction.Reply;
@@ -43,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates sagas while initiators, the leader and services are killed, and messages are lost, late or duplicated. It
@@ -69,6 +72,9 @@ final class SagaSimulation {
         CANCELLED_IN_A_COMMIT,
         CANCELLED_AFTER_THE_RETENTION,
         COMMITTED_AFTER_MAX_LIFETIME,
+        RESUMED,
+        RESUMED_BY_MARKER,
+        RESUME_ABANDONED,
         RETRIED,
         RESOLVED
     }
@@ -104,8 +110,8 @@ final class SagaSimulation {
 
     /** Runs the seed, and throws an {@link AssertionError} if a property is violated. */
     void run() {
-        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.neededBySagas(), "test")));
-        apply(new Command.RaiseLevel(FeatureLevels.neededBySagas(), List.of("n1")));
+        apply(new Command.AnnounceNode(new ClusterNode("n1", "http://n1", FeatureLevels.neededByTurns(), "test")));
+        apply(new Command.RaiseLevel(FeatureLevels.neededByTurns(), List.of("n1")));
         apply(new Command.AdoptPolicy(new Policy(MAX_LIFETIME, MAX_LIFETIME)));
         electLeader();
         for (int i = 0; i < SAGAS; i++) {
@@ -150,6 +156,11 @@ final class SagaSimulation {
         }
     }
 
+    @Nullable
+    GlobalTransaction find(TransactionId id) {
+        return state.table().find(id);
+    }
+
     boolean isUp(ParticipantName service) {
         return events.now() >= downUntil.getOrDefault(service.value(), 0L);
     }
@@ -181,6 +192,8 @@ final class SagaSimulation {
         if (command instanceof Command.OfTransaction about
                 && state.table().find(about.id()) instanceof Decided decided) {
             saga(about.id()).onDecided(decided);
+        } else if (command instanceof Command.OfTransaction about && find(about.id()) instanceof Active active) {
+            saga(about.id()).turns.verify(active);
         }
         listeners.forEach(listener -> listener.onApplied(transition.effects(), state));
         return transition.reply();

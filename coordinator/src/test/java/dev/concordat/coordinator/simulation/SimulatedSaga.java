@@ -49,6 +49,7 @@ final class SimulatedSaga {
     private final SagaSimulation simulation;
     private final TransactionId id;
     private final boolean isLong;
+    final SimulatedTurns turns;
     private final List<Call> calls = new ArrayList<>();
     private @Nullable Decided decided;
 
@@ -56,6 +57,7 @@ final class SimulatedSaga {
         this.simulation = simulation;
         this.id = id;
         this.isLong = simulation.random.nextBoolean();
+        this.turns = new SimulatedTurns(simulation, id, this::proceed);
     }
 
     void start() {
@@ -78,19 +80,25 @@ final class SimulatedSaga {
     private void proceed() {
         if (simulation.fault(15)) {
             simulation.reached.add(Goal.INITIATOR_KILLED);
+        } else if (simulation.fault(4)) {
+            turns.suspend(votes());
         } else if (calls.size() < 3 || simulation.fault(2)) {
             callService();
         } else {
-            List<BranchSpec> votes = calls.reversed().stream()
-                    .filter(call -> call.succeeded)
-                    .map(call -> call.spec.withVote(Vote.PREPARED))
-                    .toList();
+            List<BranchSpec> votes = votes();
             request(
                     simulation.fault(2)
                             ? new Command.DecideAbort(id, AbortReason.REQUESTED, null, votes)
                             : new Command.DecideCommit(id, votes),
                     () -> {});
         }
+    }
+
+    private List<BranchSpec> votes() {
+        return calls.reversed().stream()
+                .filter(call -> call.succeeded)
+                .map(call -> call.spec.withVote(Vote.PREPARED))
+                .toList();
     }
 
     /** The initiator tolerates a call that fails, whose try may still arrive later. */

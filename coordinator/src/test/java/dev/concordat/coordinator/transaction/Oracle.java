@@ -162,6 +162,7 @@ public final class Oracle {
                     case Rejection.BranchUnknown ignored -> {}
                     case Rejection.NotASaga refusal -> throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.OnlySteps refusal -> throw new AssertionError("no client uses sagas: " + refusal);
+                    case Rejection.TurnConflict refusal -> throw new AssertionError("no client uses sagas: " + refusal);
                     case Rejection.TooManyBranches ignored -> {}
                     case Rejection.DirectoryFull ignored -> {}
                     case Rejection.DatabaseConflict ignored -> {}

@@ -65,6 +65,9 @@ class RandomRunTest {
         // Sagas have a simulation of their own.
         all.remove(name(Rejection.NotASaga.class));
         all.remove(name(Rejection.OnlySteps.class));
+        all.remove(name(Rejection.TurnConflict.class));
+        all.remove(name(Command.Suspend.class));
+        all.remove(name(Command.Resume.class));
         // Locks have random runs of their own.
         all.remove(name(Command.Locking.class));
         all.remove(name(Reply.OfLocks.class));

@@ -13,6 +13,8 @@ public enum SagaMutant implements StateMachineVariant {
     LETS_AN_INQUIRY_BYPASS_THE_ORDER("S29"),
     CONTINUES_AFTER_A_HAZARD("S29"),
     FORGETS_AN_ABORT_WITH_AN_OPEN_STEP("S29"),
+    SUSPENDS_ANY_TURN("S30"),
+    ACCEPTS_A_MARKER_WHILE_A_TURN_RUNS("S30"),
     CONFIRMS_A_FAILED_STEP("S1"),
     NEVER_DELIVERS_TO_THE_NEXT_STEP("L2");
 
@@ -30,7 +32,7 @@ public enum SagaMutant implements StateMachineVariant {
     @Override
     public Transition apply(CoordinatorState state, Command command, LogTime timestamp) {
         GlobalTransaction before = command instanceof Command.OfTransaction about ? state.find(about.id()) : null;
-        Transition applied = Protocol.apply(mutate(state, command, before), mutate(command), timestamp);
+        Transition applied = Protocol.apply(mutate(state, command, before), mutate(command, before), timestamp);
         if (this == LETS_AN_INQUIRY_BYPASS_THE_ORDER
                 && command instanceof Command.InquireExpired
                 && before instanceof Aborting) {
@@ -46,18 +48,31 @@ public enum SagaMutant implements StateMachineVariant {
                 && command instanceof Command.DecideAbort
                 && before instanceof Active active) {
             Branches reversed = new Branches(active.branches().all().reversed());
-            return state.withTable(state.table().put(new Active(active.header(), reversed, active.timeline())));
+            return state.withTable(
+                    state.table().put(new Active(active.header(), reversed, active.timeline(), active.storedTurn())));
+        }
+        if (this == ACCEPTS_A_MARKER_WHILE_A_TURN_RUNS
+                && command instanceof Command.Enlist enlist
+                && enlist.branch().instance() != null
+                && before instanceof Active saga
+                && saga.branches().find(enlist.branch().branch()) == null) {
+            return state.withTable(state.table().put(saga.with(saga.turn().suspendedAt(state.now()))));
         }
         return this == FORGETS_AN_ABORT_WITH_AN_OPEN_STEP && before instanceof Aborting && state.isTooOld(before.id())
                 ? state.withTable(state.table().without(before.id()))
                 : state;
     }
 
-    private Command mutate(Command command) {
+    private Command mutate(Command command, @Nullable GlobalTransaction before) {
+        if (this == SUSPENDS_ANY_TURN && command instanceof Command.Suspend && before instanceof Active saga) {
+            return new Command.Suspend(
+                    saga.id(), saga.turn().number(), saga.turn().claim(), List.of(), null);
+        }
         if (this == CONTINUES_AFTER_A_HAZARD && command instanceof Command.ReportHazard hazard) {
             return new Command.Acknowledge(hazard.id(), hazard.branch());
         }
-        if (!(command instanceof Command.Enlist enlisted)) {
+        if (!(command instanceof Command.Enlist enlisted)
+                || TurnMarkers.isMarker(enlisted.branch().branch())) {
             return command;
         }
         BranchSpec spec = enlisted.branch();

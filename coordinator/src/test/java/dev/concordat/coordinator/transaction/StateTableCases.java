@@ -100,6 +100,8 @@ final class StateTableCases {
                                 new Command.Begin(ID, null, TransactionFixtures.TIMEOUT),
                                 List.of(new LockName("a")),
                                 Duration.ZERO)));
+        commands.put("Suspend: not a saga", new Command.Suspend(ID, 0, null, List.of(), null));
+        commands.put("Resume: not a saga", new Command.Resume(ID, 1, "a", TransactionFixtures.TIMEOUT, null));
         commands.put("Register", new Command.Register(BANK, "a", "http://localhost:1", Duration.ofSeconds(15)));
         commands.put("Deregister", new Command.Deregister(BANK, "a"));
         commands.put("ReportReach", new Command.ReportReach(BANK, "connection refused"));

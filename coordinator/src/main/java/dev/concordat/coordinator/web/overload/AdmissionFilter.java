@@ -44,7 +44,7 @@ final class AdmissionFilter extends OncePerRequestFilter {
     protected boolean shouldNotFilter(HttpServletRequest request) {
         String path = request.getServletPath();
         if (path.startsWith(SAGAS)) {
-            return false;
+            return request.getMethod().equals("GET") || path.endsWith("/suspend");
         }
         boolean startsWork = path.equals(TRANSACTIONS)
                 || path.equals(COMMITS)

@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.web.overload;
 
+import dev.concordat.protocol.internal.StarterAgent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -27,7 +28,7 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
      * The starter's {@code User-Agent}. The starter is exempt, because it backs off and may send other requests on the
      * same connection.
      */
-    private static final String STARTER_USER_AGENT = "concordat-starter";
+    private static final String STARTER_USER_AGENT = StarterAgent.NAME;
 
     /** A request holds about 128 KB while it is open; this leaves a quarter of the free heap for other uses. */
     private static final long HEAP_PER_REQUEST = 170 * 1024;

@@ -223,11 +223,13 @@ class ReportsTest {
         step("3.2", 3);
         step("10", 0);
         step("r1.1", 0);
+        step("r1.t3.1", 0);
+        step("t1.1", 0);
 
         assertThat(new LostReport(evidence(), NOW, URLS, Map.of()).text())
                 .contains("is a SAGA", "after branch 2 has ended")
                 .doesNotContain("NOWHERE", "'cancel'");
-        assertThat(rollBackInRounds()).containsExactly("2", "r1.1", "10", "3.2", "3", "3.1", "1");
+        assertThat(rollBackInRounds()).containsExactly("2", "r1.t3.1", "r1.1", "t1.1", "10", "3.2", "3", "3.1", "1");
     }
 
     @Test

@@ -18,8 +18,9 @@ final class StepOrder {
     /** The starter puts this between a step's position and its resource, as in {@code 2.1.0s.0tcc}. */
     private static final String MARKER = ".0s.";
 
-    /** Sorts numbers by value, and the prefixes of resumed requests ({@code r1}, {@code r2}) after them. */
+    /** Sorts numbers by value, and the prefixes of resumed requests after them, as in {@code 2}, {@code t1}, {@code r1}, {@code r1.t3}. */
     private static final Comparator<String> BY_POSITION = Comparator.comparing((String part) -> part.startsWith("r"))
+            .thenComparing(part -> part.startsWith("t"))
             .thenComparingInt(String::length)
             .thenComparing(Comparator.naturalOrder());
 

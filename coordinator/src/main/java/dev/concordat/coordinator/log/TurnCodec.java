@@ -1,0 +1,90 @@
+package dev.concordat.coordinator.log;
+
+import dev.concordat.coordinator.log.wire.CommandRecord;
+import dev.concordat.coordinator.log.wire.TransactionRecord;
+import dev.concordat.coordinator.log.wire.TurnRecord;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.Turn;
+import dev.concordat.protocol.TransactionId;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes and decodes the turns of sagas, and the commands that change them. */
+final class TurnCodec {
+
+    private TurnCodec() {}
+
+    static CommandRecord.Suspend encode(Command.Suspend from) {
+        CommandRecord.Suspend.Builder builder = CommandRecord.Suspend.newBuilder()
+                .setTransaction(from.id().value())
+                .setTurn(from.turn());
+        from.branches().forEach(branch -> builder.addBranches(ValueCodec.encode(branch)));
+        if (from.claim() != null) {
+            builder.setClaim(from.claim());
+        }
+        if (from.owner() != null) {
+            builder.setOwner(from.owner());
+        }
+        return builder.build();
+    }
+
+    static Command decode(CommandRecord.Suspend from) {
+        return new Command.Suspend(
+                new TransactionId(from.getTransaction()),
+                from.getTurn(),
+                from.hasClaim() ? from.getClaim() : null,
+                ValueCodec.mapAll(from.getBranchesList(), BranchSpecCache::decode),
+                from.hasOwner() ? from.getOwner() : null);
+    }
+
+    static CommandRecord.Resume encode(Command.Resume from) {
+        CommandRecord.Resume.Builder builder = CommandRecord.Resume.newBuilder()
+                .setTransaction(from.id().value())
+                .setTurn(from.turn())
+                .setClaim(from.claim())
+                .setTimeout(ValueCodec.encode(from.timeout()));
+        if (from.owner() != null) {
+            builder.setOwner(from.owner());
+        }
+        return builder.build();
+    }
+
+    static Command decode(CommandRecord.Resume from) {
+        return new Command.Resume(
+                new TransactionId(from.getTransaction()),
+                from.getTurn(),
+                from.getClaim(),
+                ValueCodec.decode(from.getTimeout()),
+                from.hasOwner() ? from.getOwner() : null);
+    }
+
+    static TransactionRecord.Active encode(@Nullable Turn from) {
+        if (from == null) {
+            return TransactionRecord.Active.getDefaultInstance();
+        }
+        TurnRecord.Builder builder = TurnRecord.newBuilder()
+                .setNumber(from.number())
+                .setSuspended(from.suspended())
+                .setSinceMillis(from.since().millis());
+        if (from.claim() != null) {
+            builder.setClaim(from.claim());
+        }
+        if (from.expiresAt() != null) {
+            builder.setExpiresAtMillis(from.expiresAt().millis());
+        }
+        return TransactionRecord.Active.newBuilder().setTurn(builder).build();
+    }
+
+    static @Nullable Turn decode(TransactionRecord.Active active) {
+        if (!active.hasTurn()) {
+            return null;
+        }
+        TurnRecord from = active.getTurn();
+        return new Turn(
+                from.getNumber(),
+                from.hasClaim() ? from.getClaim() : null,
+                from.getSuspended(),
+                new LogTime(from.getSinceMillis()),
+                from.hasExpiresAtMillis() ? new LogTime(from.getExpiresAtMillis()) : null);
+    }
+}

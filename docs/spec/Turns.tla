@@ -1,0 +1,94 @@
+------------------------------- MODULE Turns -------------------------------
+(***************************************************************************)
+(* The requests that take turns in one saga. Request 0 has begun it. Those *)
+(* in Marking use marker branches, the others the commands Suspend and     *)
+(* Resume. A message stays in the network, so it may arrive late or twice, *)
+(* and a request may stop waiting for its response.                        *)
+(***************************************************************************)
+EXTENDS Naturals
+
+CONSTANTS Requests, Marking, Strangers, Broken
+
+Request == 0..Requests
+Breaks(rule) == Broken = rule
+
+VARIABLES
+  turn,      \* the number of the latest turn
+  holder,    \* the request that got it
+  suspended, \* whether that turn has ended
+  ended,     \* the number of the branches suspended.n
+  claims,    \* the number of the branches resumed.n
+  phase,     \* each request: "idle", "claiming", "running" or "done"
+  number,    \* the turn or marker that each request has asked for
+  messages   \* <<kind, request>>
+
+saga == <<turn, holder, suspended, ended, claims>>
+vars == <<saga, phase, number, messages>>
+
+Init ==
+  /\ turn = 0 /\ holder = 0 /\ suspended = FALSE /\ ended = 0 /\ claims = 0 /\ messages = {}
+  /\ phase = [r \in Request |-> IF r = 0 THEN "running" ELSE "idle"]
+  /\ number = [r \in Request |-> 0]
+
+\* A starter that counts markers is shown one for a suspension that has none.
+Shown == IF suspended /\ ~Breaks("shows no marker") THEN claims + 1 ELSE ended
+LooksSuspended(r) == IF r \in Marking THEN Shown > claims ELSE suspended
+
+Claim(r) ==
+  /\ phase[r] = "idle" /\ LooksSuspended(r)
+  /\ number' = [number EXCEPT ![r] = IF r \in Marking THEN Shown ELSE turn + 1]
+  /\ phase' = [phase EXCEPT ![r] = "claiming"]
+  /\ messages' = messages \cup {<<"resume", r>>}
+  /\ UNCHANGED saga
+
+Start(r) ==
+  /\ phase[r] = "claiming" /\ holder = r /\ ~suspended
+  /\ phase' = [phase EXCEPT ![r] = "running"]
+  /\ UNCHANGED <<saga, number, messages>>
+
+\* A request also suspends a turn of which it does not know whether it got it. Markers cannot do that.
+Leave(r) ==
+  /\ phase[r] = "running" \/ (phase[r] = "claiming" /\ r \notin Marking)
+  /\ phase' = [phase EXCEPT ![r] = "done"]
+  /\ messages' = messages \cup {<<"suspend", r>>}
+  /\ UNCHANGED <<saga, number>>
+
+Take(r) == turn' = turn + 1 /\ holder' = r
+
+Resume(r) ==
+  /\ suspended /\ (number[r] = turn + 1 \/ Breaks("resumes any turn"))
+  /\ Take(r) /\ suspended' = FALSE /\ UNCHANGED <<ended, claims>>
+
+Suspend(r) ==
+  /\ \/ /\ number[r] = turn \/ Breaks("suspends any turn")
+        /\ holder = r \/ Breaks("suspends any turn") \/ Breaks("ignores the claim")
+        /\ UNCHANGED <<turn, holder>>
+     \/ suspended /\ number[r] = turn + 1 /\ Take(r) /\ ~Breaks("lets a resume overtake its suspend")
+  /\ suspended' = TRUE /\ UNCHANGED <<ended, claims>>
+
+MarkResumed(r) ==
+  /\ number[r] = claims + 1 /\ (suspended \/ Breaks("accepts a marker at any time"))
+  /\ Take(r) /\ suspended' = FALSE /\ claims' = number[r] /\ ended' = number[r]
+
+MarkSuspended(r) ==
+  /\ ended = number[r] /\ ended' = ended + 1 /\ suspended' = (suspended \/ holder = r)
+  /\ UNCHANGED <<turn, holder, claims>>
+
+Apply(r) ==
+  /\ r \notin Strangers \/ Breaks("ignores the owner")
+  /\ \/ <<"resume", r>> \in messages /\ IF r \in Marking THEN MarkResumed(r) ELSE Resume(r)
+     \/ <<"suspend", r>> \in messages /\ IF r \in Marking THEN MarkSuspended(r) ELSE Suspend(r)
+  /\ UNCHANGED <<phase, number, messages>>
+
+Next == \E r \in Request : Claim(r) \/ Start(r) \/ Leave(r) \/ Apply(r)
+Spec == Init /\ [][Next]_vars
+
+OneAtATime == \A r \in Request : phase[r] = "running" => holder = r /\ ~suspended
+OnlyTheOwner == holder \notin Strangers
+EveryVersionCanResume == suspended => \A r \in Request : LooksSuspended(r)
+\* Once a request has left, its suspend frees the saga, whatever has become of its resume.
+NoLostTurn ==
+  \A r \in Request \ (Marking \cup Strangers) :
+    (phase[r] = "done" /\ (number[r] = turn + 1 \/ (holder = r /\ ~suspended)))
+      => ENABLED (Suspend(r) /\ UNCHANGED <<phase, number, messages>>)
+=============================================================================

@@ -1,0 +1,24 @@
+package dev.concordat.protocol;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wire record: whether a request is running in an active saga.
+ *
+ * @param state {@value #RUNNING} or {@value #SUSPENDED}
+ * @param turn the number of the running or latest turn; the begin is 0
+ * @param since when the saga entered this state
+ * @param expiresAt when the running request is presumed dead; absent in turn 0 and while suspended
+ */
+public record SagaView(
+        String transaction,
+        @Nullable String name,
+        String state,
+        int turn,
+        Instant since,
+        @Nullable Instant expiresAt) {
+
+    public static final String RUNNING = "running";
+    public static final String SUSPENDED = "suspended";
+}
