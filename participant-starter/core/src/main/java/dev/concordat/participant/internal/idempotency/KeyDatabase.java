@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -112,8 +113,7 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
 
     /** Returns empty for an unsupported product, so that a test with an embedded database can still start. */
     private Optional<KeyTable> open(DataSource dataSource) {
-        try (Connection connection = dataSource.getConnection()) {
-            connection.setAutoCommit(true);
+        try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             KeyDialect dialect = KeyDialect.of(connection.getMetaData().getDatabaseProductName());
             if (dialect == null) {
                 return Optional.empty();

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
@@ -10,6 +11,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.StatementCallback;
 
 /**
  * The statements for MySQL and MariaDB. Reads are separate from writes, because InnoDB locks the rows and gaps that a writing
@@ -90,7 +92,12 @@ final class MySqlTccStore extends TccStore {
     Runnable limitLockWaits() {
         jdbc.execute(set("@concordat_tcc_{v} = @@session.{v}, session {v} = cast(least(@@session.{v}, "
                 + HANDLER_WAIT_SECONDS + ") as unsigned)"));
-        return () -> jdbc.execute(set("session {v} = cast(@concordat_tcc_{v} as unsigned)"));
+        return () -> jdbc.execute((StatementCallback<Boolean>) statement -> {
+            BorrowedConnection.cleanUp(
+                    statement.getConnection(),
+                    () -> statement.execute(set("session {v} = cast(@concordat_tcc_{v} as unsigned)")));
+            return true;
+        });
     }
 
     private static String set(String assignment) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.spi.Enlistment;
@@ -75,30 +76,20 @@ final class PostgresTccStore extends TccStore {
                 + " and exists (select from opened) returning transaction_id, branch, participant, coordinator) insert into "
                 + fence + " " + FENCE_COLUMNS
                 + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsentClause();
-        try (Connection connection = dataSource.getConnection();
+        try (Connection connection = BorrowedConnection.autoCommitting(dataSource);
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             for (BranchKey key : keys) {
                 new ArgumentPreparedStatementSetter(join(keyParameters(key, owner.clusterOf(key)), keyParameters(key)))
                         .setValues(statement);
                 statement.addBatch();
             }
-            int[] counts = executeAndCommit(connection, statement);
+            int[] counts = statement.executeBatch();
             return IntStream.range(0, counts.length)
                     .filter(i -> counts[i] == 1)
                     .mapToObj(keys::get)
                     .collect(Collectors.toSet());
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Could not confirm TCC branches", sql, e);
-        }
-    }
-
-    private static int[] executeAndCommit(Connection connection, PreparedStatement batch) throws SQLException {
-        boolean autoCommit = connection.getAutoCommit();
-        connection.setAutoCommit(true);
-        try {
-            return batch.executeBatch();
-        } finally {
-            connection.setAutoCommit(autoCommit);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExemptWrites;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.sql.Connection;
@@ -29,8 +30,7 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
      */
     Optional<TccStore> open(DataSource dataSource) {
         ExemptWrites.Exemption exemption = ExemptWrites.begin();
-        try (Connection connection = dataSource.getConnection()) {
-            connection.setAutoCommit(true);
+        try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
             return switch (connection.getMetaData().getDatabaseProductName()) {
                 case "PostgreSQL" ->
                     Optional.of(new PostgresTccStore(

@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnectio
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -58,6 +59,7 @@ public final class ConversationFixture implements ApplicationConnection {
 
     private final SqlRules rules = PostgresTestSupport.rules();
     private final Connection connection = mock();
+    private volatile boolean autoCommit;
 
     public ConversationFixture(int limit) throws SQLException {
         DeferredCallbacks callbacks = mock();
@@ -69,10 +71,17 @@ public final class ConversationFixture implements ApplicationConnection {
         doAnswer(call -> send(call.getArgument(0))).when(statement).execute(anyString());
         when(connection.createStatement()).thenReturn(statement);
         when(connection.unwrap(PGConnection.class)).thenReturn(driver);
-        doAnswer(call -> send("rollback")).when(connection).rollback();
+        when(connection.getAutoCommit()).thenAnswer(call -> autoCommit);
+        doAnswer(call -> autoCommit = false).when(connection).setAutoCommit(false);
+        // A driver sends no rollback once the transaction has ended.
+        doAnswer(call -> hasJustEnded() || send("rollback")).when(connection).rollback();
         doAnswer(call -> send("auto-commit")).when(connection).setAutoCommit(true);
         doAnswer(call -> sent.add("abort")).when(connection).abort(any());
         doAnswer(call -> sent.add("close")).when(connection).close();
+    }
+
+    private boolean hasJustEnded() {
+        return !sent.isEmpty() && List.of("vote", "rollback").contains(sent.get(sent.size() - 1));
     }
 
     private boolean send(String description) throws SQLException {
@@ -135,6 +144,17 @@ public final class ConversationFixture implements ApplicationConnection {
     }
 
     @Override
+    public BorrowedConnection borrowed() {
+        BorrowedConnection borrowed = new BorrowedConnection(connection);
+        autoCommit = true;
+        try {
+            borrowed.setAutoCommit(false);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+        return borrowed;
+    }
+
     public Connection current() {
         return connection;
     }

@@ -57,7 +57,7 @@ class EnlistingConnectionDelegationTest {
 
         connection.abort(Runnable::run);
 
-        assertThat(server.calls()).endsWith("abort");
+        assertThat(server.calls()).endsWith("abort", "close");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.StepIds;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.Connection;
@@ -103,19 +104,10 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
     private <T> T inDurableTransaction(Function<Connection, T> work) {
         try (Connection connection = dataSource.getConnection()) {
-            boolean autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(false);
-            try {
+            return BorrowedConnection.inTransaction(connection, () -> {
                 table.dialect().requireDurableCommit(OutboxTable.jdbc(connection));
-                T result = work.apply(connection);
-                connection.commit();
-                return result;
-            } finally {
-                if (!connection.isClosed()) {
-                    connection.rollback();
-                    connection.setAutoCommit(autoCommit);
-                }
-            }
+                return work.apply(connection);
+            });
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not write held messages to the outbox", e);
         }

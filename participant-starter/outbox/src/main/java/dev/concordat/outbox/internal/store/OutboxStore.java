@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.store;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -86,11 +87,10 @@ public final class OutboxStore {
             if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock, Boolean.class, lock))) {
                 return Optional.empty();
             }
-            try {
-                return Optional.of(work.apply(new RelayQueue(outboxTable, channel, connection)));
-            } finally {
-                jdbc.queryForObject(outboxTable.dialect().unlock, Boolean.class, lock);
-            }
+            return BorrowedConnection.thenCleanUp(
+                    connection,
+                    () -> Optional.of(work.apply(new RelayQueue(outboxTable, channel, connection))),
+                    () -> jdbc.queryForObject(outboxTable.dialect().unlock, Boolean.class, lock));
         }
     }
 

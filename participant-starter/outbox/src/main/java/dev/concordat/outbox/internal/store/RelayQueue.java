@@ -1,6 +1,7 @@
 package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -195,17 +196,14 @@ public final class RelayQueue {
             return;
         }
         try {
-            connection.setAutoCommit(false);
-            try {
+            BorrowedConnection.inTransaction(connection, () -> {
                 table.delete(jdbc, published.stream().map(Entry::id).toList());
                 errors.keySet().stream()
                         .collect(Collectors.groupingBy(
                                 entry -> new Retry(Objects.requireNonNull(errors.get(entry)), backOffMillis(entry))))
                         .forEach(this::schedule);
-            } finally {
-                // Commits. Whatever part of the work has succeeded is correct by itself.
-                connection.setAutoCommit(true);
-            }
+                return true;
+            });
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not record the published messages", e);
         }

@@ -4,7 +4,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.branch.EarlyPrepareBranch;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.conversation.HeldWork;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
@@ -145,8 +145,8 @@ final class ConnectionTransaction {
             return;
         }
         LocalBranch opened = enlistment.newBranch(scope, connection(), guard.driver(), target);
-        if (opened instanceof HeldWork) {
-            target.switchTo(opened.connection());
+        if (opened instanceof HeldWork work) {
+            target.switchTo(work.borrowed());
         }
         branch = opened;
         opened.inspectSql(sql);
@@ -176,14 +176,19 @@ final class ConnectionTransaction {
         if (on && isClosedByFailedCommit()) {
             return;
         }
-        if (on && branch != null) {
-            commit();
+        try {
+            if (on && branch != null) {
+                commit();
+            }
+            if (!on) {
+                unenlisted.applyWritePolicy();
+            }
+            snapshot.beforeSetAutoCommit(on);
+        } catch (SQLException | RuntimeException e) {
+            target.restoreOnClose();
+            throw e;
         }
-        if (!on) {
-            unenlisted.applyWritePolicy();
-        }
-        snapshot.beforeSetAutoCommit(on);
-        connection().setAutoCommit(on);
+        target.borrowed().setAutoCommit(on);
         independent = false;
     }
 
@@ -256,7 +261,7 @@ final class ConnectionTransaction {
             guard.resetBeforeClose();
         } finally {
             onConnectionLost();
-            connection().close();
+            target.close();
         }
     }
 
@@ -264,9 +269,9 @@ final class ConnectionTransaction {
         boolean inOwnBranch = branch instanceof EarlyPrepareBranch;
         onConnectionLost();
         if (inOwnBranch) {
-            ConnectionCleanup.discard(connection());
+            BorrowedConnection.discard(connection());
         } else {
-            connection().abort(executor);
+            target.borrowed().abort(executor);
         }
     }
 

@@ -89,7 +89,17 @@ public final class EnlistingConnection extends InterceptingConnection implements
     @Override
     public void setTransactionIsolation(int level) throws SQLException {
         transaction.snapshot().endImplicit();
-        super.setTransactionIsolation(level);
+        target.borrowed().setTransactionIsolation(level);
+    }
+
+    @Override
+    public int getTransactionIsolation() throws SQLException {
+        return target.borrowed().getTransactionIsolation();
+    }
+
+    @Override
+    public void setNetworkTimeout(Executor executor, int milliseconds) throws SQLException {
+        target.borrowed().setNetworkTimeout(executor, milliseconds);
     }
 
     @Override

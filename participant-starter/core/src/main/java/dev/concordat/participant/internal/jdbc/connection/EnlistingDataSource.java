@@ -4,24 +4,41 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.PoolInternals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.JdbcUtils;
 
 /** A DataSource whose connections enlist their local transactions as branches. Everything else is delegated. */
 public final class EnlistingDataSource extends DelegatingDataSource {
 
     private final BranchEnlistment enlistment;
+    private final boolean plainPool;
     private final LazyConnectionDataSourceProxy lazyDataSource = new LazyConnectionDataSourceProxy();
 
     /** Wraps the application's DataSource. */
     public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
         super(target);
         this.enlistment = enlistment;
-        lazyDataSource.setTargetDataSource(target);
+        this.plainPool = PoolInternals.isPlainPool(target);
+        // The application resets a replacement to the defaults below, which need not be those of the pool.
+        lazyDataSource.setTargetDataSource(new DelegatingDataSource(target) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return BorrowedConnection.restoring(super.getConnection());
+            }
+
+            @Override
+            public Connection getConnection(String username, String password) throws SQLException {
+                return BorrowedConnection.restoring(super.getConnection(username, password));
+            }
+        });
         // Otherwise the proxy would fetch a connection to detect these defaults, and none may be available then.
         lazyDataSource.setDefaultAutoCommit(true);
         lazyDataSource.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -80,9 +97,29 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         return enlisting;
     }
 
+    /**
+     * Ends a transaction that the pool's test query or an earlier borrower has left open, because a branch or a snapshot
+     * must begin its own. A commit keeps the effect of initialization SQL. Another DataSource may have opened one on purpose.
+     */
+    private Connection withoutOpenTransaction(Connection connection) throws SQLException {
+        try {
+            if (plainPool && BranchScope.current().isPresent() && !connection.getAutoCommit()) {
+                DriverView.State state = enlistment.driver(connection).state();
+                if (state == DriverView.State.OPEN || state == DriverView.State.FAILED) {
+                    BorrowedConnection.cleanUp(
+                            connection, state == DriverView.State.OPEN ? connection::commit : connection::rollback);
+                }
+            }
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            JdbcUtils.closeConnection(connection);
+            throw e;
+        }
+    }
+
     private Connection acquire(ConnectionSupplier pool) throws SQLException {
         try {
-            return pool.get();
+            return withoutOpenTransaction(pool.get());
         } catch (SQLException e) {
             Optional<BranchScope> read = SnapshotGuard.currentRead();
             if (read.isPresent()) {

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -13,11 +13,14 @@ final class SessionGuard {
 
     private final BranchEnlistment enlistment;
     private final BooleanSupplier inBranch;
+    private BorrowedConnection borrowed;
     private Connection connection;
+    private boolean openedTransaction;
     private @Nullable DriverView driver;
     private @Nullable ReadOnlySession readOnly;
 
     SessionGuard(Connection connection, BranchEnlistment enlistment, BooleanSupplier inBranch) {
+        this.borrowed = new BorrowedConnection(connection);
         this.connection = connection;
         this.enlistment = enlistment;
         this.inBranch = inBranch;
@@ -27,9 +30,15 @@ final class SessionGuard {
         return connection;
     }
 
+    BorrowedConnection borrowed() {
+        return borrowed;
+    }
+
     /** Continues with another connection, whose session is unknown. */
-    void switchTo(Connection other) {
-        connection = other;
+    void switchTo(BorrowedConnection other) {
+        borrowed = other;
+        connection = other.connection();
+        openedTransaction = false;
         driver = null;
         readOnly = null;
     }
@@ -84,6 +93,7 @@ final class SessionGuard {
     void enableForTransaction() throws SQLException {
         DriverView.State state = driver().state();
         if (state != DriverView.State.OPEN && state != DriverView.State.FAILED) {
+            openedTransaction = true;
             driver().readOnlySession(connection).enableForTransaction();
         }
     }
@@ -91,7 +101,7 @@ final class SessionGuard {
     void disable() throws SQLException {
         detectSessionSwitch();
         if (readOnly != null) {
-            ConnectionCleanup.cleanUp(connection, readOnly::disable);
+            BorrowedConnection.cleanUp(connection, readOnly::disable);
         }
     }
 
@@ -101,24 +111,28 @@ final class SessionGuard {
             // A wrapper may return this session to a pool of its own now. The next statement sets the guard again.
             disable();
         }
-        connection.setReadOnly(requested);
+        borrowed.setReadOnly(requested);
         if (readOnly != null) {
             readOnly.onDriverModeChanged();
         }
     }
 
-    /** Resets read-only mode outside a transaction, because the pool's rollback would undo a setting made inside one. */
+    /** Ends read-only mode, and a transaction that has it: not every pool rolls back. */
     void resetBeforeClose() throws SQLException {
         detectSessionSwitch();
-        if (readOnly == null || connection.isClosed()) {
+        if ((readOnly == null && !openedTransaction) || connection.isClosed()) {
             return;
         }
-        if (readOnly.isEnabled() && !connection.getAutoCommit()) {
-            ConnectionCleanup.cleanUp(connection, () -> {
-                connection.rollback();
-                connection.setAutoCommit(true);
+        boolean readOnlyTransaction = isEnabled() || (openedTransaction && driver().state() != DriverView.State.IDLE);
+        if (readOnlyTransaction && !connection.getAutoCommit()) {
+            BorrowedConnection.cleanUp(connection, connection::rollback);
+        }
+        if (isEnabled()) {
+            // A later rollback would undo a setting that is made inside a transaction.
+            BorrowedConnection.inAutoCommit(connection, () -> {
+                disable();
+                return true;
             });
         }
-        disable();
     }
 }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
@@ -172,7 +172,7 @@ final class SnapshotTransaction {
         boolean ended = scope != null && checkTablesAndEnd(scope, commit || wasImplicit);
         if (wasImplicit && !ended) {
             Connection connection = guard.connection();
-            ConnectionCleanup.cleanUp(connection, () -> {
+            BorrowedConnection.cleanUp(connection, () -> {
                 try (Statement statement = connection.createStatement()) {
                     statement.execute("commit");
                 }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.jdbc.conversation.ApplicationConnection;
 import dev.concordat.participant.internal.jdbc.conversation.SessionState;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
@@ -19,6 +19,7 @@ final class TargetConnection implements ApplicationConnection {
     private final ConnectionSupplier replacements;
     private boolean readOnlyRequested;
     private boolean unwrapped;
+    private boolean restoreOnClose;
     private SessionState session = SessionState.INITIAL;
 
     TargetConnection(SessionGuard guard, ConnectionSupplier replacements) {
@@ -26,13 +27,13 @@ final class TargetConnection implements ApplicationConnection {
         this.replacements = replacements;
     }
 
-    void switchTo(Connection other) {
+    void switchTo(BorrowedConnection other) {
         guard.switchTo(other);
     }
 
     /** Switches to a connection that is fetched only for work outside the held transaction. */
     void switchToLazyConnection() throws SQLException {
-        Connection replacement = replacements.get();
+        BorrowedConnection replacement = new BorrowedConnection(replacements.get());
         replacement.setAutoCommit(false);
         replacement.setReadOnly(readOnlyRequested);
         switchTo(replacement);
@@ -41,6 +42,20 @@ final class TargetConnection implements ApplicationConnection {
     void setReadOnly(boolean on) throws SQLException {
         readOnlyRequested = on;
         guard.setReadOnly(on, unwrapped);
+    }
+
+    /** Records that the application's attempt to reset the connection has failed here. */
+    void restoreOnClose() {
+        restoreOnClose = true;
+    }
+
+    /** Closes the connection. Undoing its own changes is otherwise left to the application and its pool. */
+    void close() throws SQLException {
+        if (restoreOnClose) {
+            borrowed().close();
+        } else {
+            current().close();
+        }
     }
 
     /** Records that statements may bypass the wrapper from now on. */
@@ -58,7 +73,11 @@ final class TargetConnection implements ApplicationConnection {
     }
 
     @Override
-    public Connection current() {
+    public BorrowedConnection borrowed() {
+        return guard.borrowed();
+    }
+
+    Connection current() {
         return guard.connection();
     }
 
@@ -69,6 +88,10 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public void transferOwnership() throws SQLException {
+        if (session.isSet() || guard.isEnabled()) {
+            // The calls that would undo this will reach the replacement.
+            borrowed().discardOnClose();
+        }
         readOnlyRequested = isDeclaredReadOnly();
         switchToLazyConnection();
     }
@@ -80,17 +103,12 @@ final class TargetConnection implements ApplicationConnection {
 
     @Override
     public void returnToPool() throws SQLException {
-        Connection connection = guard.connection();
+        BorrowedConnection own = borrowed();
         boolean inTransaction = guard.driver().state() == DriverView.State.OPEN
                 || guard.driver().state() == DriverView.State.FAILED;
-        boolean written = inTransaction && hasWritten(connection);
+        boolean written = inTransaction && hasWritten(own.connection());
         transferOwnership();
-        try (connection) {
-            if (inTransaction) {
-                // Otherwise the pool would turn auto-commit back on, which commits.
-                ConnectionCleanup.cleanUp(connection, connection::rollback);
-            }
-        }
+        own.close();
         if (written) {
             BranchScope scope = BranchScope.current().orElseThrow();
             scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
-import java.sql.Connection;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import java.sql.SQLException;
 
 /**
@@ -10,7 +10,7 @@ import java.sql.SQLException;
 public interface ApplicationConnection {
 
     /** Returns the current connection, or the lazy one that has replaced it. */
-    Connection current();
+    BorrowedConnection borrowed();
 
     /** Returns the session state that the application has set. */
     SessionState session();

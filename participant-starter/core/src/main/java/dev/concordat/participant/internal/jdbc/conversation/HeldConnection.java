@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -22,17 +22,24 @@ final class HeldConnection {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
     private final BranchTransaction transaction;
+    private final BorrowedConnection borrowed;
     private final Connection connection;
     private final SessionState session;
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile boolean sessionModified;
-    private boolean released;
 
     /** {@code session} is the state that the application had set on the connection when it gave it up. */
-    HeldConnection(BranchTransaction transaction, Connection connection, SessionState session) {
+    HeldConnection(BranchTransaction transaction, BorrowedConnection borrowed, SessionState session) {
         this.transaction = transaction;
-        this.connection = connection;
+        this.borrowed = borrowed;
+        this.connection = borrowed.connection();
         this.session = session;
+        if (session.isSet()) {
+            borrowed.discardOnClose();
+        }
+    }
+
+    BorrowedConnection borrowed() {
+        return borrowed;
     }
 
     Connection connection() {
@@ -50,7 +57,7 @@ final class HeldConnection {
 
     /** Records a session change that outlives the transaction. */
     void markSessionModified() {
-        sessionModified = true;
+        borrowed.discardOnClose();
     }
 
     /** Waits for exclusive use of the connection. The same thread must call {@link #unlock()}. */
@@ -99,42 +106,24 @@ final class HeldConnection {
         }
     }
 
-    /** Returns the connection to its pool, or aborts it if it has session state that the pool does not know of. */
+    /** Returns the connection to its pool as it was borrowed, or aborts it if it has session state that cannot be undone. */
     void release() {
-        if (released) {
-            return;
-        }
-        released = true;
+
         try {
-            if (sessionModified || session.isSet()) {
-                abort();
-            } else {
-                connection.setAutoCommit(true);
-                connection.close();
-            }
+            borrowed.close();
         } catch (SQLException e) {
             LOG.debug(
                     "Could not return a connection to the pool, transaction={}, branch={}",
                     transaction.key().transaction(),
                     transaction.key().branch(),
                     e);
-            abort();
         }
     }
 
     /** Aborts the connection, which rolls back the transaction unless it was prepared. */
     private void abort() {
-        released = true;
-        ConnectionCleanup.discard(connection);
-        try {
-            connection.close();
-        } catch (SQLException e) {
-            LOG.debug(
-                    "Could not close a discarded connection, transaction={}, branch={}",
-                    transaction.key().transaction(),
-                    transaction.key().branch(),
-                    e);
-        }
+        borrowed.discardOnClose();
+        release();
     }
 
     void execute(String sql) throws SQLException {

@@ -6,10 +6,10 @@ import dev.concordat.participant.internal.branch.Conversation.VoteAction;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.jdbc.branch.BranchPreparer;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,8 +64,8 @@ final class HeldTransaction {
         return transaction.key();
     }
 
-    Connection connection() {
-        return heldConnection.connection();
+    BorrowedConnection borrowed() {
+        return heldConnection.borrowed();
     }
 
     String instance() {

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.VoteOutcome;
@@ -195,8 +196,8 @@ public final class HeldTransactions implements AutoCloseable {
                             + " together with the connection pool size, or use prepare = ON_RETURN",
                     null);
         }
-        Connection connection = applicationConnection.current();
-        BranchTransaction branchTransaction = factory.create(connection);
+        BorrowedConnection connection = applicationConnection.borrowed();
+        BranchTransaction branchTransaction = factory.create(connection.connection());
         HeldTransaction held = new HeldTransaction(
                 this,
                 branchTransaction,

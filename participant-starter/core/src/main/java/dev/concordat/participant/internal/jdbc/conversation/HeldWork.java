@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -88,7 +89,11 @@ public final class HeldWork extends LocalBranch {
 
     @Override
     public Connection connection() {
-        return held.connection();
+        return borrowed().connection();
+    }
+
+    public BorrowedConnection borrowed() {
+        return held.borrowed();
     }
 
     @Override

@@ -12,7 +12,7 @@ public record SessionState(@Nullable String schema, boolean modified) {
 
     public static final SessionState INITIAL = new SessionState(null, false);
 
-    boolean isSet() {
+    public boolean isSet() {
         return schema != null || modified;
     }
 

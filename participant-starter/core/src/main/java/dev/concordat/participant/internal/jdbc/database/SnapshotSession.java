@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The connection whose transaction holds a snapshot open.
  *
+ * @param connection a {@link BorrowedConnection#view}, which rolls back when it is closed
  * @param lock held while a reader executes a statement on the connection
  * @param unversionedObjects listed before the first statement, because writers are paused while the session is opened
  */
@@ -34,10 +35,8 @@ public record SnapshotSession(
     public void close() {
         boolean idle = lock.tryLock();
         try (connection) {
-            if (idle) {
-                ConnectionCleanup.cleanUp(connection, connection::rollback);
-            } else {
-                ConnectionCleanup.discard(connection);
+            if (!idle) {
+                BorrowedConnection.discard(connection);
             }
         } catch (SQLException e) {
             LOG.debug("The connection of a snapshot was broken when it was released", e);

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
@@ -107,16 +108,19 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     }
 
     private DatabaseSnapshot open(DatabaseEntry entry, Duration timeout) throws SQLException {
-        Connection connection = pool(entry).dataSource().getConnection();
+        BorrowedConnection borrowed =
+                new BorrowedConnection(pool(entry).dataSource().getConnection());
+        Connection connection = borrowed.view();
         try {
-            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+            borrowed.setNetworkTimeout(NETWORK_TIMEOUT_MILLIS);
+            // Ends a transaction that the pool's validation has left open.
+            borrowed.setAutoCommit(true);
             ConnectionMetadata metadata = requirePrimary(entry, connection);
             SnapshotSql sql = dialects.of(connection).snapshots();
-            connection.setAutoCommit(false);
+            borrowed.setAutoCommit(false);
             SnapshotSql.Snapshot snapshot = sql.open(connection, timeout);
             if (sql instanceof SnapshotSql.SessionBound) {
-                connection.setNetworkTimeout(
-                        Runnable::run, Math.toIntExact(timeout.toMillis() + NETWORK_TIMEOUT_MILLIS));
+                borrowed.setNetworkTimeout(Math.toIntExact(timeout.toMillis() + NETWORK_TIMEOUT_MILLIS));
             }
             products.put(entry, sql);
             String handle = SnapshotSession.handlePrefix(metadata) + snapshot.handle();
@@ -132,6 +136,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
                     snapshot.export(),
                     sql instanceof SnapshotSql.SessionBound ? self.channel() : null);
         } catch (SQLException | RuntimeException e) {
+            borrowed.discardOnClose();
             JdbcUtils.closeConnection(connection);
             pool(entry).reconnect();
             throw e;
@@ -163,8 +168,11 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     public List<DatabaseSnapshot> createRestorePoint(String name) {
         List<DatabaseSnapshot> points = new ArrayList<>();
         for (DatabaseEntry entry : entries()) {
-            try (Connection connection = pool(entry).dataSource().getConnection()) {
-                connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+            try (BorrowedConnection borrowed =
+                    new BorrowedConnection(pool(entry).dataSource().getConnection())) {
+                Connection connection = borrowed.connection();
+                borrowed.setNetworkTimeout(NETWORK_TIMEOUT_MILLIS);
+                borrowed.setAutoCommit(true);
                 ConnectionMetadata metadata = requirePrimary(entry, connection);
                 points.add(describe(
                         metadata,

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that differs between database products. Implementations are listed as services, are created by {@link
@@ -33,10 +34,9 @@ public interface Dialect {
     /** Returns the view of the connection's current session. Sends nothing. */
     DriverView driver(Connection connection) throws SQLException;
 
-    /** Closes the physical connection for good, even while another thread uses it. */
-    default void abort(Connection connection) throws SQLException {
-        connection.abort(Runnable::run);
-    }
+    /** Returns the driver's own connection; null if the driver is unknown. Sends nothing. */
+    @Nullable
+    Connection physical(Connection connection) throws SQLException;
 
     /** Returns the branches of one database. The connections must be in auto-commit mode and never bound to a branch. */
     BranchStore branches(DataSource phaseTwo);

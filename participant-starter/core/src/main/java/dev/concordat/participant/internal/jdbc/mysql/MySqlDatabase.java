@@ -1,13 +1,12 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
-import org.springframework.jdbc.core.StatementCallback;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /** One schema, as the connections of phase two reach it. Thread-safe. */
 final class MySqlDatabase {
@@ -85,19 +84,15 @@ final class MySqlDatabase {
 
     /** Runs a query that also sees the rows of open and prepared transactions. Its result never proves an outcome. */
     <T> List<T> queryUncommitted(String sql, RowMapper<T> mapper) {
-        return Objects.requireNonNull(jdbc.execute((StatementCallback<List<T>>) statement -> {
-            statement.execute("set transaction isolation level read uncommitted");
-            try (ResultSet row = statement.executeQuery(sql)) {
-                List<T> rows = new ArrayList<>();
-                while (row.next()) {
-                    rows.add(mapper.mapRow(row, rows.size()));
-                }
-                return rows;
-            } finally {
-                // The level lasts until a transaction ends, and the query may not have begun one.
-                ConnectionCleanup.cleanUp(statement.getConnection(), () -> statement.execute("rollback"));
-            }
-        }));
+        // The level lasts until a transaction ends, and the query may not begin one.
+        return Objects.requireNonNull(
+                jdbc.execute((ConnectionCallback<List<T>>) connection -> BorrowedConnection.withSetting(
+                        connection, "set transaction isolation level read uncommitted", "rollback", () -> {
+                            try (Statement statement = connection.createStatement();
+                                    ResultSet row = statement.executeQuery(sql)) {
+                                return new RowMapperResultSetExtractor<>(mapper).extractData(row);
+                            }
+                        })));
     }
 
     /** Statements that change the database. */

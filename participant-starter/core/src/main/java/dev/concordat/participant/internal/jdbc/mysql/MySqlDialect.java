@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The dialect for MySQL and MariaDB, each with MySQL Connector/J or MariaDB Connector/J. */
 public final class MySqlDialect implements Dialect {
@@ -50,17 +51,10 @@ public final class MySqlDialect implements Dialect {
         return new MySqlDriverView(physical, sessions.of(physical), rules);
     }
 
-    /** Not every pool's wrapper supports abort. After an abort alone, a connection to several hosts would reconnect. */
     @Override
-    public void abort(Connection connection) throws SQLException {
+    public @Nullable Connection physical(Connection connection) throws SQLException {
         PhysicalConnection physical = PhysicalConnection.find(connection);
-        if (physical == null) {
-            connection.abort(Runnable::run);
-            return;
-        }
-        try (Connection driver = physical.connection()) {
-            driver.abort(Runnable::run);
-        }
+        return physical == null ? null : physical.connection();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -84,9 +84,9 @@ final class MySqlDriverView implements DriverView {
     public void rollBack() throws SQLException {
         Connection connection = physical();
         if (connection != null && session.inBranch) {
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
         } else if (connection != null && !connection.getAutoCommit()) {
-            ConnectionCleanup.cleanUp(connection, connection::rollback);
+            BorrowedConnection.cleanUp(connection, connection::rollback);
         }
     }
 

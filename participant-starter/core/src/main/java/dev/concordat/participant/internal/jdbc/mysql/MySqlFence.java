@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -70,17 +70,15 @@ final class MySqlFence implements FenceStore {
     }
 
     private static void insert(Connection connection, String sql, long seconds) throws SQLException {
-        MySqlDatabase.execute(
+        BorrowedConnection.withSetting(
                 connection,
                 "set @concordat_wait = @@session.innodb_lock_wait_timeout, session innodb_lock_wait_timeout = "
-                        + seconds);
-        try {
-            MySqlDatabase.update(connection, sql);
-        } finally {
-            ConnectionCleanup.cleanUp(
-                    connection,
-                    () -> MySqlDatabase.execute(connection, "set session innodb_lock_wait_timeout = @concordat_wait"));
-        }
+                        + seconds,
+                "set session innodb_lock_wait_timeout = @concordat_wait",
+                () -> {
+                    MySqlDatabase.update(connection, sql);
+                    return true;
+                });
     }
 
     @Override
@@ -130,27 +128,21 @@ final class MySqlFence implements FenceStore {
     public int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys) {
         String sql =
                 "delete from " + table().name() + " where transaction_id = ? and branch = ? and " + EXPIRED_CONDITION;
-        return Objects.requireNonNull(purge.execute((ConnectionCallback<Integer>) connection -> {
-            connection.setAutoCommit(false);
-            try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                int deleted = 0;
-                statement.setString(3, owner.participant().value());
-                statement.setString(4, owner.cluster());
-                statement.setLong(5, micros(retention));
-                for (BranchKey key : keys) {
-                    statement.setString(1, key.transaction().value());
-                    statement.setString(2, key.branch().value());
-                    deleted += statement.executeUpdate();
-                }
-                connection.commit();
-                return deleted;
-            } catch (SQLException e) {
-                ConnectionCleanup.cleanUp(connection, connection::rollback);
-                throw e;
-            } finally {
-                connection.setAutoCommit(true);
-            }
-        }));
+        return Objects.requireNonNull(purge.execute(
+                (ConnectionCallback<Integer>) connection -> BorrowedConnection.inTransaction(connection, () -> {
+                    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                        int deleted = 0;
+                        statement.setString(3, owner.participant().value());
+                        statement.setString(4, owner.cluster());
+                        statement.setLong(5, micros(retention));
+                        for (BranchKey key : keys) {
+                            statement.setString(1, key.transaction().value());
+                            statement.setString(2, key.branch().value());
+                            deleted += statement.executeUpdate();
+                        }
+                        return deleted;
+                    }
+                })));
     }
 
     private static long micros(Duration duration) {

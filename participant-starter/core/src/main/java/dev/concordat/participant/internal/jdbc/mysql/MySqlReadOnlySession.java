@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -56,7 +56,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
         Connection previous = enabled ? driver.physical() : null;
         enabled = false;
         if (previous != null) {
-            ConnectionCleanup.cleanUp(previous, () -> send(previous, OFF));
+            BorrowedConnection.cleanUp(previous, () -> send(previous, OFF));
         }
     }
 

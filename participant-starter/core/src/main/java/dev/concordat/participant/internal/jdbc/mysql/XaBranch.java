@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -94,9 +94,9 @@ final class XaBranch implements OpenBranch {
         int error = MySqlErrors.of(e);
         if (error == MySqlErrors.XA_DUPLICATE) {
             // Otherwise SET TRANSACTION would apply to the next transaction on this connection.
-            ConnectionCleanup.cleanUp(connection, () -> MySqlDatabase.execute(connection, "rollback"));
+            BorrowedConnection.cleanUp(connection, () -> MySqlDatabase.execute(connection, "rollback"));
         } else if (error != MySqlErrors.XA_OUTSIDE && error != MySqlErrors.IN_TRANSACTION) {
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
         }
     }
 
@@ -222,7 +222,7 @@ final class XaBranch implements OpenBranch {
         context.prepare(gid, () -> end(connection, key, xa::prepare, context));
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
         }
     }
 
@@ -268,7 +268,7 @@ final class XaBranch implements OpenBranch {
             finalStatements.send(connection, writes, checkEngines);
         } catch (SQLException e) {
             if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
-                ConnectionCleanup.discard(connection);
+                BorrowedConnection.discard(connection);
                 throw e;
             }
             transitionTo(Phase.ACTIVE);
@@ -283,12 +283,12 @@ final class XaBranch implements OpenBranch {
     public void rollBack(Connection connection) throws SQLException {
         if (!driver.isSessionOf(connection)) {
             // The driver may have replayed XA START in the new session.
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
             driver.rollBack();
         } else if (phase == Phase.NONE) {
-            ConnectionCleanup.cleanUp(connection, connection::rollback);
+            BorrowedConnection.cleanUp(connection, connection::rollback);
         } else if (phase == Phase.IN_DOUBT) {
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
         } else {
             try {
                 xa.rollBack(connection);
@@ -299,7 +299,7 @@ final class XaBranch implements OpenBranch {
                         key.transaction(),
                         key.branch(),
                         e);
-                ConnectionCleanup.discard(connection);
+                BorrowedConnection.discard(connection);
             }
         }
     }

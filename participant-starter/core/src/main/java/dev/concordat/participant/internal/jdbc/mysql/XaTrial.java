@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.Diagnosis;
@@ -74,7 +74,7 @@ final class XaTrial {
             }
             return true;
         } catch (SQLException e) {
-            ConnectionCleanup.discard(connection);
+            BorrowedConnection.discard(connection);
             throw e;
         }
     }

@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -205,7 +205,7 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public void rollBack(Connection connection) throws SQLException {
-        ConnectionCleanup.cleanUp(connection, () -> {
+        BorrowedConnection.cleanUp(connection, () -> {
             if (!driver.isSessionOf(connection)) {
                 driver.rollBack();
             }

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The dialect for PostgreSQL with pgjdbc. */
 public final class PostgresDialect implements Dialect {
@@ -46,6 +47,11 @@ public final class PostgresDialect implements Dialect {
     @Override
     public DriverView driver(Connection connection) throws SQLException {
         return new PostgresDriver(connection, rules);
+    }
+
+    @Override
+    public @Nullable Connection physical(Connection connection) throws SQLException {
+        return new PostgresDriver(connection, rules).physical();
     }
 
     @Override

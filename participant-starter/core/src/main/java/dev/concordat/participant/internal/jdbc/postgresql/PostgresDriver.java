@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -86,7 +86,7 @@ final class PostgresDriver implements DriverView {
     public void rollBack() throws SQLException {
         Connection physical = physical();
         if (physical != null && !physical.getAutoCommit()) {
-            ConnectionCleanup.cleanUp(physical, physical::rollback);
+            BorrowedConnection.cleanUp(physical, physical::rollback);
         }
     }
 

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -62,21 +62,18 @@ final class PostgresFence implements FenceStore {
     }
 
     private static boolean insert(Connection connection, String tombstone, Duration lockTimeout) throws SQLException {
-        connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
-            // The insert waits for the transaction that holds the key; a prepared one would block it until the outcome.
-            statement.execute("set local lock_timeout = " + lockTimeout.toMillis());
-            int rows = statement.executeUpdate(tombstone);
-            connection.commit();
-            return rows == 1;
+            return BorrowedConnection.inTransaction(connection, () -> {
+                // The insert waits for the transaction that holds the key; a prepared one would block it until the
+                // outcome.
+                statement.execute("set local lock_timeout = " + lockTimeout.toMillis());
+                return statement.executeUpdate(tombstone) == 1;
+            });
         } catch (SQLException e) {
-            ConnectionCleanup.cleanUp(connection, connection::rollback);
             if (PostgresStates.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 return false;
             }
             throw e;
-        } finally {
-            connection.setAutoCommit(true);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import java.io.IOException;
@@ -131,20 +131,12 @@ final class PostgresFenceSchema {
 
     /** Creates the table atomically, one instance at a time. */
     private static void create(Connection connection) throws SQLException {
-        boolean autoCommit = connection.getAutoCommit();
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("set local lock_timeout = '10s'; select pg_advisory_xact_lock(" + LOCK + ")");
-            if (!isPresent(connection)) {
-                statement.execute(sql());
+        BorrowedConnection.inTransaction(connection, () -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set local lock_timeout = '10s'; select pg_advisory_xact_lock(" + LOCK + ")");
+                return !isPresent(connection) && statement.execute(sql());
             }
-            connection.commit();
-        } catch (SQLException e) {
-            ConnectionCleanup.cleanUp(connection, connection::rollback);
-            throw e;
-        } finally {
-            connection.setAutoCommit(autoCommit);
-        }
+        });
     }
 
     private static void throwIfPermanent(Connection connection, SQLException e) throws SQLException {

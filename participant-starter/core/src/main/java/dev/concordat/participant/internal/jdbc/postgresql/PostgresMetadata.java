@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import java.sql.Connection;
@@ -68,14 +69,8 @@ final class PostgresMetadata {
         if (!Driver.isIdle(physical)) {
             return loadInTransaction(physical);
         }
-        boolean autoCommit = physical.getAutoCommit();
-        // Sends nothing while no transaction is open.
-        physical.setAutoCommit(true);
-        try {
-            return loadWhileIdle(physical);
-        } finally {
-            physical.setAutoCommit(autoCommit);
-        }
+        // Switching the mode sends nothing while no transaction is open.
+        return BorrowedConnection.inAutoCommit(physical, () -> loadWhileIdle(physical));
     }
 
     /** Without an open transaction a failed query does no harm, so the privilege is not checked first. */

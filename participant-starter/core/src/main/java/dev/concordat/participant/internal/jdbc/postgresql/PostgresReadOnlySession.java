@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -60,12 +60,11 @@ final class PostgresReadOnlySession implements ReadOnlySession {
         Connection previous = enabled ? driver.physical() : null;
         enabled = false;
         if (previous != null && driver.state() == DriverView.State.IDLE) {
-            boolean autoCommit = previous.getAutoCommit();
-            previous.setAutoCommit(true);
             try (Statement statement = previous.createStatement()) {
-                ConnectionCleanup.cleanUp(previous, () -> statement.execute("set " + SETTING + " = off"));
-            } finally {
-                previous.setAutoCommit(autoCommit);
+                BorrowedConnection.cleanUp(
+                        previous,
+                        () -> BorrowedConnection.inAutoCommit(
+                                previous, () -> statement.execute("set " + SETTING + " = off")));
             }
         }
     }

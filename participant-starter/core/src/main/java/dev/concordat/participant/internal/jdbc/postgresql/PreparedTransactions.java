@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.PreparedTransaction;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -144,13 +144,9 @@ final class PreparedTransactions {
     private static boolean executeAs(Statement statement, String role, String sql) throws SQLException {
         statement.execute("select set_config('concordat.former_role', current_setting('role'), false)");
         statement.execute("set role " + PrepareRole.quoted(role));
-        try {
-            return execute(statement, sql);
-        } finally {
-            ConnectionCleanup.cleanUp(
-                    statement.getConnection(),
-                    () -> statement.execute(
-                            "select set_config('role', current_setting('concordat.former_role'), false)"));
-        }
+        return BorrowedConnection.thenCleanUp(
+                statement.getConnection(),
+                () -> execute(statement, sql),
+                () -> statement.execute("select set_config('role', current_setting('concordat.former_role'), false)"));
     }
 }

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.dialect.ConnectionCleanup;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -50,18 +50,14 @@ final class ReplicationBarrier {
     }
 
     private static boolean commit(Connection connection, String sql) throws SQLException {
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout(TIMEOUT_SECONDS);
-            // The warning of a canceled wait must reach the driver.
-            statement.execute("set local client_min_messages = warning; " + sql);
-            return !mayHaveBeenCanceled(statement);
-        } finally {
-            if (!connection.isClosed()) {
-                ConnectionCleanup.cleanUp(connection, connection::rollback);
-                connection.setAutoCommit(true);
+        return BorrowedConnection.inTransaction(connection, () -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.setQueryTimeout(TIMEOUT_SECONDS);
+                // The warning of a canceled wait must reach the driver.
+                statement.execute("set local client_min_messages = warning; " + sql);
+                return !mayHaveBeenCanceled(statement);
             }
-        }
+        });
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.table;
 
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -59,17 +60,13 @@ public enum FeatureTables {
     }
 
     private static void create(Connection connection, String folder, String table) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
+        BorrowedConnection.inTransaction(connection, () -> {
             ScriptUtils.executeSqlScript(
                     connection,
                     new ClassPathResource(folder + "/R__" + table + ".sql", FeatureTables.class.getClassLoader()));
-            connection.commit();
-            LOG.info("Created a table, table={}", table);
-        } finally {
-            connection.rollback();
-            connection.setAutoCommit(true);
-        }
+            return true;
+        });
+        LOG.info("Created a table, table={}", table);
     }
 
     /** Returns the qualified name of a table, if the connection sees it. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.token;
 
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.participant.lock.StaleTokenException;
 import dev.concordat.protocol.LockName;
@@ -9,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -31,7 +33,7 @@ public final class JdbcFencingTokens implements FencingTokens {
     /** Creates the check, and the table if it is missing. Call it outside of transactions. */
     public JdbcFencingTokens(DataSource dataSource) {
         this.jdbc = new JdbcTemplate(dataSource);
-        if (hasTable()) {
+        if (hasTable(dataSource)) {
             return;
         }
         try {
@@ -40,7 +42,7 @@ public final class JdbcFencingTokens implements FencingTokens {
                     .execute(dataSource);
         } catch (DataAccessException e) {
             // Another instance may have created it at the same time.
-            if (!hasTable()) {
+            if (!hasTable(dataSource)) {
                 throw new IllegalStateException(
                         "Could not create the table concordat_lock_token. Run the script " + SCRIPT
                                 + " of concordat-db-migrations with your migrations",
@@ -49,11 +51,11 @@ public final class JdbcFencingTokens implements FencingTokens {
         }
     }
 
-    private boolean hasTable() {
-        try {
-            jdbc.execute("select token from concordat_lock_token where 1 = 0");
-            return true;
-        } catch (DataAccessException missing) {
+    private static boolean hasTable(DataSource dataSource) {
+        try (Connection connection = BorrowedConnection.autoCommitting(dataSource);
+                Statement statement = connection.createStatement()) {
+            return statement.execute("select token from concordat_lock_token where 1 = 0");
+        } catch (SQLException missing) {
             return false;
         }
     }

@@ -64,7 +64,7 @@ class EnlistingConnectionNoTransactionTest {
         assertThat(refusing.server.sent()).containsExactly(INSERT, "rollback", SESSION_OFF);
         assertThat(refusing.server.calls())
                 .as("in a transaction the setting would go with it")
-                .endsWith("setAutoCommit true", "close");
+                .endsWith("setAutoCommit true", "setAutoCommit false", "close");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.Mockito.atLeastOnce;
 import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
@@ -12,6 +13,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.ConversationFixture;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
 import dev.concordat.protocol.BranchId;
@@ -43,7 +45,7 @@ class HeldConnectionTest {
     }
 
     private HeldConnection held(SessionState session) {
-        return new HeldConnection(transaction, connection, session);
+        return new HeldConnection(transaction, new BorrowedConnection(connection), session);
     }
 
     private void assertAbortedAndClosed() throws SQLException {
@@ -55,6 +57,9 @@ class HeldConnectionTest {
 
     @Test
     void connectionIsReturnedOnceInItsOriginalState() throws SQLException {
+        when(connection.getAutoCommit()).thenReturn(true, false);
+        held.borrowed().setAutoCommit(false);
+
         held.release();
         held.release();
 
@@ -95,7 +100,7 @@ class HeldConnectionTest {
         held.rollBack();
 
         verify(transaction).onEnd();
-        verify(connection).rollback();
+        verify(connection, atLeastOnce()).rollback();
         verify(driver, never()).cancelQuery();
         assertThat(held.isLockedByCurrentThread()).isFalse();
     }

@@ -1,0 +1,300 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.Executor;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.support.JdbcUtils;
+
+/**
+ * Makes every change to a pool's connection, and undoes it: the connection goes back as it was found, or is destroyed.
+ * Pools cannot be relied on for this. Tomcat's resets nothing, so a later write would be acknowledged and never committed.
+ * Used by one thread at a time, except for {@link #discard}.
+ */
+public final class BorrowedConnection implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BorrowedConnection.class);
+
+    private final Connection connection;
+    private final Setting<Boolean> autoCommit;
+    private final Setting<Boolean> readOnly;
+    private final Setting<Integer> isolation;
+    private final Setting<Integer> networkTimeout;
+    private volatile boolean discardOnClose;
+    private boolean closed;
+
+    /** Work on a connection that has a result. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T run() throws SQLException;
+    }
+
+    /** Statements that return a session to its normal state. */
+    @FunctionalInterface
+    public interface Cleanup {
+        void run() throws SQLException;
+    }
+
+    /** Starts to record changes. Sends nothing, and does not fetch a lazy connection. */
+    public BorrowedConnection(Connection connection) {
+        this.connection = connection;
+        this.autoCommit = new Setting<>(connection::getAutoCommit, connection::setAutoCommit);
+        // Spring assumes the same, and Connector/J would query the server.
+        this.readOnly = new Setting<>(() -> false, connection::setReadOnly);
+        this.isolation = new Setting<>(connection::getTransactionIsolation, connection::setTransactionIsolation);
+        this.networkTimeout = new Setting<>(
+                connection::getNetworkTimeout, millis -> connection.setNetworkTimeout(Runnable::run, millis));
+    }
+
+    /** Borrows a connection in auto-commit mode, whatever the pool's default. Closing it restores that default. */
+    public static Connection autoCommitting(DataSource pool) throws SQLException {
+        Connection connection = pool.getConnection();
+        try {
+            return connection.getAutoCommit() ? connection : restoring(connection);
+        } catch (SQLException | RuntimeException e) {
+            JdbcUtils.closeConnection(connection);
+            throw e;
+        }
+    }
+
+    /** Returns a view in auto-commit mode whose {@code close()} undoes this and all changes made through the view. */
+    public static Connection restoring(Connection connection) throws SQLException {
+        BorrowedConnection borrowed = new BorrowedConnection(connection);
+        try {
+            borrowed.setAutoCommit(true);
+        } catch (SQLException | RuntimeException e) {
+            discard(connection);
+            JdbcUtils.closeConnection(connection);
+            throw e;
+        }
+        return borrowed.view();
+    }
+
+    /** Returns the pool's connection. Closing it directly restores nothing. */
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Returns a connection whose setters and {@code close()} are those of this object. */
+    public Connection view() {
+        return BorrowedView.of(this);
+    }
+
+    public void setAutoCommit(boolean on) throws SQLException {
+        autoCommit.set(on);
+    }
+
+    public void setReadOnly(boolean on) throws SQLException {
+        readOnly.set(on);
+    }
+
+    /** Returns the level, which spares {@link #setTransactionIsolation} its own query. */
+    public int getTransactionIsolation() throws SQLException {
+        return isolation.get();
+    }
+
+    public void setTransactionIsolation(int level) throws SQLException {
+        isolation.set(level);
+    }
+
+    public void setNetworkTimeout(int millis) throws SQLException {
+        networkTimeout.set(millis);
+    }
+
+    /** Forwards the application's call, which names its own executor. */
+    public void setNetworkTimeout(Executor executor, int millis) throws SQLException {
+        networkTimeout.set(millis, value -> connection.setNetworkTimeout(executor, value));
+    }
+
+    /** Forwards the application's call. */
+    public void abort(Executor executor) throws SQLException {
+        connection.abort(executor);
+    }
+
+    /** Records a change to the session that cannot be undone. */
+    public void discardOnClose() {
+        discardOnClose = true;
+    }
+
+    /** Rolls back an open transaction, restores or discards the connection, and returns it to its pool. */
+    @Override
+    public void close() throws SQLException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (discardOnClose) {
+            discard(connection);
+        } else {
+            restore(true);
+        }
+        connection.close();
+    }
+
+    /** A failure is not thrown: the connection is gone then, and the outcome of the work must not be hidden. */
+    private void restore(boolean rollBack) {
+        cleanUpQuietly(connection, () -> {
+            if (connection.isClosed()) {
+                // Not every pool notices that.
+                discard(connection);
+                return;
+            }
+            if (rollBack && !connection.getAutoCommit()) {
+                // Turning auto-commit on would commit.
+                connection.rollback();
+            }
+            autoCommit.restore();
+            readOnly.restore();
+            isolation.restore();
+            networkTimeout.restore();
+        });
+    }
+
+    /** Commits the work as one transaction, or rolls it back if it fails. */
+    public static <T> T inTransaction(Connection connection, Work<T> work) throws SQLException {
+        BorrowedConnection borrowed = new BorrowedConnection(connection);
+        boolean committed = false;
+        try {
+            borrowed.setAutoCommit(false);
+            T result = work.run();
+            connection.commit();
+            committed = true;
+            return result;
+        } finally {
+            borrowed.restore(!committed);
+        }
+    }
+
+    /** Runs the work in auto-commit mode. An open transaction is committed first. */
+    public static <T> T inAutoCommit(Connection connection, Work<T> work) throws SQLException {
+        BorrowedConnection borrowed = new BorrowedConnection(connection);
+        try {
+            borrowed.setAutoCommit(true);
+            return work.run();
+        } finally {
+            borrowed.restore(false);
+        }
+    }
+
+    /** Runs the work between the statement that changes the session and the one that undoes the change. */
+    public static <T> T withSetting(Connection connection, String set, String reset, Work<T> work) throws SQLException {
+        execute(connection, set);
+        return thenCleanUp(connection, work, () -> execute(connection, reset));
+    }
+
+    /** Runs the work and then, in any case, the cleanup. If only the cleanup fails, discards the connection silently. */
+    public static <T> T thenCleanUp(Connection connection, Work<T> work, Cleanup cleanup) throws SQLException {
+        try {
+            return work.run();
+        } finally {
+            cleanUpQuietly(connection, cleanup);
+        }
+    }
+
+    /** Runs the cleanup. If it fails, discards the connection and rethrows the failure. */
+    public static void cleanUp(Connection connection, Cleanup cleanup) throws SQLException {
+        try {
+            cleanup.run();
+        } catch (SQLException | RuntimeException e) {
+            discard(connection);
+            throw e;
+        }
+    }
+
+    private static void cleanUpQuietly(Connection connection, Cleanup cleanup) {
+        try {
+            cleanUp(connection, cleanup);
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("Discarded a connection that could not be restored", e);
+        }
+    }
+
+    /**
+     * Ends the session, even while another thread uses it, and makes the pool evict the connection. The server rolls back
+     * its transaction unless that is prepared. The caller still closes the connection.
+     */
+    public static void discard(Connection connection) {
+        PoolInternals.markForEviction(connection);
+        try {
+            abortPhysical(connection);
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("Could not abort a connection, which may be closed already", e);
+        }
+        // HikariCP and c3p0 evict a connection only after a call on it has failed; the others check isClosed() when it
+        // returns. MariaDB's driver checks only this overload.
+        try {
+            JdbcUtils.closeStatement(
+                    connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_READ_ONLY));
+        } catch (SQLException expected) {
+            LOG.trace("A discarded connection is closed", expected);
+        }
+    }
+
+    /** Bypasses the pool, whose {@code abort} may be missing or may return the dead connection to the pool. */
+    private static void abortPhysical(Connection connection) throws SQLException {
+        Connection physical = new Dialects().of(connection).physical(connection);
+        if (physical == null) {
+            connection.abort(Runnable::run);
+            return;
+        }
+        // After an abort alone, a connection to several hosts would reconnect.
+        try (physical) {
+            physical.abort(Runnable::run);
+        }
+    }
+
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Setter<T> {
+        void set(T value) throws SQLException;
+    }
+
+    /** One property of the connection, which is read only before its first change. */
+    private static final class Setting<T> {
+        private final Work<T> getter;
+        private final Setter<T> setter;
+        private @Nullable T found;
+        private boolean changed;
+
+        Setting(Work<T> getter, Setter<T> setter) {
+            this.getter = getter;
+            this.setter = setter;
+        }
+
+        T get() throws SQLException {
+            T value = getter.run();
+            if (found == null) {
+                found = value;
+            }
+            return value;
+        }
+
+        void set(T value) throws SQLException {
+            set(value, setter);
+        }
+
+        void set(T value, Setter<T> through) throws SQLException {
+            boolean differs = !value.equals(found == null ? get() : found);
+            changed |= differs;
+            through.set(value);
+            changed = differs;
+        }
+
+        void restore() throws SQLException {
+            if (changed && found != null) {
+                setter.set(found);
+                changed = false;
+            }
+        }
+    }
+}

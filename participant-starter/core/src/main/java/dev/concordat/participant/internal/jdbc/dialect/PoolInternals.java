@@ -1,0 +1,81 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** What JDBC does not expose about the connections of a pool. It uses reflection, because every pool is optional. */
+public final class PoolInternals {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PoolInternals.class);
+
+    private static final List<String> PLAIN_PACKAGES = List.of(
+            "com.zaxxer.hikari.",
+            "org.apache.tomcat.jdbc.",
+            "org.apache.commons.dbcp2.",
+            "com.alibaba.druid.",
+            "com.mchange.",
+            "io.agroal.",
+            "com.p6spy.",
+            "net.ttddyy.dsproxy.");
+
+    private static final @Nullable Class<?> AGROAL = load("io.agroal.pool.wrapper.ConnectionWrapper");
+    private static final @Nullable Class<?> TOMCAT = load("org.apache.tomcat.jdbc.pool.PooledConnection");
+    private static final @Nullable Class<?> DATASOURCE_PROXY = load("net.ttddyy.dsproxy.proxy.ProxyJdbcObject");
+    private static final @Nullable Class<?> P6SPY = load("com.p6spy.engine.wrapper.ConnectionWrapper");
+
+    private PoolInternals() {}
+
+    private static @Nullable Class<?> load(String name) {
+        ClassLoader loader = PoolInternals.class.getClassLoader();
+        return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
+    }
+
+    /** Whether a supported pool or logging proxy implements {@code getConnection()}, rather than application code. */
+    public static boolean isPlainPool(DataSource dataSource) {
+        Method method = ReflectionUtils.findMethod(dataSource.getClass(), "getConnection");
+        return method != null
+                && PLAIN_PACKAGES.stream().anyMatch(method.getDeclaringClass().getName()::startsWith);
+    }
+
+    /** By default, Agroal and older versions of Tomcat's pool lend a closed connection again and again. */
+    static void markForEviction(Connection connection) {
+        if (AGROAL == null && TOMCAT == null) {
+            return;
+        }
+        try {
+            Connection pooled = withoutProxies(connection);
+            if (AGROAL != null && AGROAL.isInstance(pooled)) {
+                Object handler = AGROAL.getMethod("getHandler").invoke(pooled);
+                handler.getClass().getMethod("setFlushOnly").invoke(handler);
+            } else if (TOMCAT != null && pooled instanceof javax.sql.PooledConnection) {
+                TOMCAT.getMethod("setDiscarded", boolean.class).invoke(pooled.unwrap(TOMCAT), true);
+            }
+        } catch (ReflectiveOperationException | SQLException | RuntimeException e) {
+            LOG.debug("Could not mark a connection for eviction from its pool", e);
+        }
+    }
+
+    /** {@code unwrap} would skip the pool's own wrapper. */
+    private static Connection withoutProxies(Connection connection) throws ReflectiveOperationException {
+        if (connection instanceof ConnectionProxy proxy) {
+            return withoutProxies(proxy.getTargetConnection());
+        }
+        if (DATASOURCE_PROXY != null && DATASOURCE_PROXY.isInstance(connection)) {
+            return withoutProxies(
+                    (Connection) DATASOURCE_PROXY.getMethod("getTarget").invoke(connection));
+        }
+        if (P6SPY != null && P6SPY.isInstance(connection)) {
+            return withoutProxies((Connection) P6SPY.getMethod("getDelegate").invoke(connection));
+        }
+        return connection;
+    }
+}
