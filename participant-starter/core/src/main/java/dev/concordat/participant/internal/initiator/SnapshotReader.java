@@ -137,6 +137,13 @@ public final class SnapshotReader {
             throw thrown;
         }
         scope.tasks().awaitAll();
+        UnevaluatedParts.find(result)
+                .ifPresent(
+                        part -> SnapshotGuard.reject(
+                                scope,
+                                "the result is or holds " + part
+                                        + ", which would be evaluated after the snapshot is released."
+                                        + " Load the data before the method returns, for example with toList(), block() or join()"));
         finish(scope, null);
         return result;
     }

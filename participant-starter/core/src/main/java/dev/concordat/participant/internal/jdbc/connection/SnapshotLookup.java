@@ -6,13 +6,12 @@ import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.database.SnapshotSession;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.SnapshotHeader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the snapshot of the database that a connection has reached, or fails the read with the reason why it has none. */
 record SnapshotLookup(ParticipantName participant, Databases databases) {
@@ -39,7 +38,8 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
         }
         throw SnapshotGuard.unavailable(
                 scope,
-                describe(metadata) + " has restarted, failed over or been added since the snapshot was taken",
+                describe(metadata) + " has restarted, failed over or been added since the snapshot was taken,"
+                        + " or this connection has reached a replica. Read from the primary",
                 null);
     }
 
@@ -54,14 +54,6 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
                     "the snapshot of " + describe(metadata)
                             + " is released, or held by another instance that this call could not reach",
                     null);
-        }
-        if (!session.metadata().sessionUser().equals(metadata.sessionUser())
-                || !Objects.equals(session.connection().getCatalog(), connection.getCatalog())
-                || !Objects.equals(session.connection().getSchema(), connection.getSchema())) {
-            throw SnapshotGuard.reject(
-                    scope,
-                    "the snapshot of " + describe(metadata)
-                            + " has another user or schema than this connection. Use one DataSource per schema");
         }
         return session;
     }
@@ -79,11 +71,11 @@ record SnapshotLookup(ParticipantName participant, Databases databases) {
                 cause);
     }
 
-    /** Fails the read because a table no longer has the snapshot's rows, and returns the exception to throw. */
-    BranchRefusedException rewritten(BranchScope scope, String table, @Nullable SQLException cause) {
-        return SnapshotGuard.unavailable(
-                scope,
-                table + " of " + participant + " was created, truncated or rewritten after the snapshot was taken",
-                cause);
+    /** Fails the read because data is not from the snapshot, and returns the exception to throw. */
+    BranchRefusedException violated(BranchScope scope, SnapshotSql.Violation violation) {
+        String detail = "in " + participant + ", " + violation.getMessage();
+        return violation.isRetryable()
+                ? SnapshotGuard.unavailable(scope, detail, null)
+                : SnapshotGuard.reject(scope, detail);
     }
 }

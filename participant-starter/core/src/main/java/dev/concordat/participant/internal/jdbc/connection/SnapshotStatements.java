@@ -11,13 +11,17 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 
-/** Runs a read's statements in the session that holds the snapshot, one at a time. */
+/** Runs a read's statements in the session that holds the snapshot, one at a time, in place of the connection {@code own}. */
 record SnapshotStatements(
-        BranchScope scope, SnapshotSession session, SnapshotSql.SessionBound dialect, SnapshotLookup lookup) {
+        BranchScope scope,
+        Connection own,
+        SnapshotSession session,
+        SnapshotSql.SessionBound dialect,
+        SnapshotLookup lookup) {
 
     /** Wraps a statement of the session, so that it appears to belong to {@code owner}. */
     @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
@@ -47,18 +51,17 @@ record SnapshotStatements(
         SnapshotGuard.requireOpen(scope);
         if (sql == null || !dialect.permits(sql)) {
             throw Guards.WRITES.rejectWrite(
-                    scope, "a statement tried to write, lock rows, call a procedure or use session state", null);
+                    scope, "a statement is not a plain query, or it locks rows or assigns variables", null);
         }
         lock();
         try {
-            rejectUnversionedObjects(sql);
-            Object result = InterceptingStatement.call(statement, method, arguments);
+            Object result = reader().execute(own, sql, () -> call(statement, method, arguments));
             verify();
             return result;
         } catch (SQLException e) {
             verify();
-            if (dialect.isTableRewritten(e)) {
-                throw lookup.rewritten(scope, "a table", e);
+            if (e instanceof SnapshotSql.Violation violation) {
+                throw lookup.violated(scope, violation);
             }
             throw SqlStates.READ_ONLY_TRANSACTION.equals(e.getSQLState())
                     ? Guards.WRITES.rejectWrite(scope, "a statement tried to write", e)
@@ -68,18 +71,26 @@ record SnapshotStatements(
         }
     }
 
-    private void rejectUnversionedObjects(String sql) throws SQLException {
-        Set<String> objects = session.unversionedObjects().get();
-        if (objects == null) {
-            objects = dialect.listUnversionedObjects(session.connection());
-            session.unversionedObjects().set(objects);
+    private SnapshotSql.SessionReader reader() throws SQLException {
+        SnapshotSql.SessionReader reader = session.reader().get();
+        if (reader == null) {
+            reader = dialect.reader(session.connection(), lookup.handle(scope, own));
+            session.reader().set(reader);
         }
-        dialect.findReference(sql, objects).ifPresent(name -> {
-            throw SnapshotGuard.reject(
-                    scope,
-                    "'" + name + "' would return current rows, because only plain reads of InnoDB tables use the"
-                            + " snapshot. Convert the table to InnoDB, or remove the routine's locking read");
-        });
+        return reader;
+    }
+
+    private static @Nullable Object call(Statement statement, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        try {
+            return method.invoke(statement, arguments);
+        } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof SQLException failure) {
+                throw failure;
+            }
+            ReflectionUtils.handleReflectionException(e);
+            throw new IllegalStateException(e);
+        }
     }
 
     private void lock() {

@@ -26,6 +26,10 @@ final class SnapshotTransaction {
     private boolean implicit;
 
     private boolean unwrapped;
+    /** Whether the open transaction has returned rows. */
+    private boolean hasRead;
+    /** Whether it has since lost the locks that show which tables it has read. */
+    private boolean locksReleased;
 
     SnapshotTransaction(BranchEnlistment enlistment, SessionGuard guard, IndependentTransactionDetector detector) {
         this.enlistment = enlistment;
@@ -57,7 +61,8 @@ final class SnapshotTransaction {
                 return null;
             }
             SnapshotLookup lookup = enlistment.snapshotLookup();
-            return new SnapshotStatements(scope, lookup.session(scope, guard.connection()), sql, lookup);
+            return new SnapshotStatements(
+                    scope, guard.connection(), lookup.session(scope, guard.connection()), sql, lookup);
         } catch (SQLException e) {
             throw enlistment.snapshotLookup().lost(scope, e);
         }
@@ -127,7 +132,13 @@ final class SnapshotTransaction {
         unwrapped = true;
     }
 
+    /** Records a failure or a rollback to a savepoint. */
+    void markLocksReleased() {
+        locksReleased |= importedFor != null && (hasRead || unwrapped);
+    }
+
     void onStatementSuccess() throws SQLException {
+        hasRead = importedFor != null;
         if (!unwrapped) {
             endImplicit();
         }
@@ -138,6 +149,9 @@ final class SnapshotTransaction {
         BranchScope scope = importedFor;
         if (scope == null) {
             return;
+        }
+        if (guard.driver().state() == DriverView.State.FAILED) {
+            markLocksReleased();
         }
         endImplicitAfter(e);
         String state = String.valueOf(e.getSQLState());
@@ -168,8 +182,9 @@ final class SnapshotTransaction {
     void beforeTransactionEnd(boolean commit) throws SQLException {
         BranchScope scope = importedFor;
         boolean wasImplicit = implicit;
+        boolean checkAll = locksReleased;
         onTransactionEnd();
-        boolean ended = scope != null && checkTablesAndEnd(scope, commit || wasImplicit);
+        boolean ended = scope != null && checkTablesAndEnd(scope, commit || wasImplicit, checkAll);
         if (wasImplicit && !ended) {
             Connection connection = guard.connection();
             BorrowedConnection.cleanUp(connection, () -> {
@@ -187,13 +202,20 @@ final class SnapshotTransaction {
     }
 
     /** Returns whether the transaction has ended. Records a failure without throwing it, so that the connection is still cleaned up. */
-    private boolean checkTablesAndEnd(BranchScope scope, boolean commit) {
+    private boolean checkTablesAndEnd(BranchScope scope, boolean commit, boolean checkAll) {
         SnapshotLookup lookup = enlistment.snapshotLookup();
         try {
-            if (guard.driver().state() == DriverView.State.OPEN
+            boolean restart = checkAll && guard.driver().state() == DriverView.State.FAILED;
+            if ((restart || guard.driver().state() == DriverView.State.OPEN)
                     && enlistment.snapshotSql(guard.connection()) instanceof SnapshotSql.Importable sql) {
-                sql.endTransaction(guard.connection(), commit)
-                        .ifPresent(table -> lookup.rewritten(scope, "table " + table, null));
+                if (restart) {
+                    try (Statement statement = guard.connection().createStatement()) {
+                        statement.execute("rollback");
+                    }
+                    sql.importSnapshot(guard.connection(), lookup.handle(scope, guard.connection()));
+                }
+                sql.endTransaction(guard.connection(), commit, checkAll)
+                        .ifPresent(violation -> lookup.violated(scope, violation));
                 return true;
             }
         } catch (SQLException e) {
@@ -205,5 +227,7 @@ final class SnapshotTransaction {
     private void onTransactionEnd() {
         importedFor = null;
         implicit = false;
+        hasRead = false;
+        locksReleased = false;
     }
 }

@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.jdbc.database;
 
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param connection a {@link BorrowedConnection#view}, which rolls back when it is closed
  * @param lock held while a reader executes a statement on the connection
- * @param unversionedObjects listed before the first statement, because writers are paused while the session is opened
+ * @param reader created before the first statement, because writers are paused while the session is opened
  */
 public record SnapshotSession(
         Connection connection,
         ConnectionMetadata metadata,
         Lock lock,
-        AtomicReference<@Nullable Set<String>> unversionedObjects) {
+        AtomicReference<SnapshotSql.@Nullable SessionReader> reader) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSession.class);
 

@@ -2,12 +2,15 @@ package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideSnapshotGuard;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /**
  * Wraps every DataSource bean that is not excluded by name. It runs last among the ordered post-processors. An
@@ -16,6 +19,7 @@ import org.springframework.core.Ordered;
 public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
 
     private static final String SCOPED_TARGET = "scopedTarget.";
+    private static final String SNAPSHOT_ORDERS = "concordatSnapshotOrders";
 
     private final BeanFactory beans;
     private final Exclusions exclusions;
@@ -64,8 +68,37 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         dataSources.get().register(name, dataSource, role);
         return switch (role) {
             case PARTICIPATING -> new EnlistingDataSource(dataSource, enlistment);
-            case ENLISTED_BY_TARGET, EMBEDDED, EXCLUDED -> dataSource;
+            case EXCLUDED -> guardExcluded(name, beanName, dataSource);
+            case ENLISTED_BY_TARGET -> guardReadOnlyTarget(name, dataSource);
+            case EMBEDDED -> dataSource;
         };
+    }
+
+    /** A bean that is declared with a final class may be injected by that class, so it is replaced only if snapshots are on. */
+    private DataSource guardExcluded(String name, String beanName, DataSource dataSource) {
+        boolean replaceable = OutsideSnapshotGuard.keepsClassOf(dataSource)
+                || beans.containsBean(SNAPSHOT_ORDERS)
+                || (beans.containsBean(beanName) && beans.getType(beanName, false) == DataSource.class);
+        return replaceable && !isScopedProxy(name, beanName)
+                ? new OutsideSnapshotGuard("the DataSource '" + name + "' is excluded", enlistment).wrap(dataSource)
+                : dataSource;
+    }
+
+    /** A lazy proxy's second target need not be a bean, and has no getter. */
+    private DataSource guardReadOnlyTarget(String name, DataSource dataSource) {
+        if (dataSource instanceof LazyConnectionDataSourceProxy lazy
+                && new DirectFieldAccessor(lazy).getPropertyValue("readOnlyDataSource") instanceof DataSource target
+                && !DataSourceChain.enlists(target)) {
+            lazy.setReadOnlyDataSource(new OutsideSnapshotGuard(
+                            "the read-only target of the DataSource '" + name + "' is excluded or not a bean",
+                            enlistment)
+                    .wrap(target));
+        }
+        return dataSource;
+    }
+
+    private boolean isScopedProxy(String name, String beanName) {
+        return name.equals(beanName) && beans.containsBean(SCOPED_TARGET + name);
     }
 
     /** The only place that decides how a DataSource is treated. */
@@ -73,8 +106,7 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         if (exclusions.excludes(name)) {
             return DataSourceRole.EXCLUDED;
         }
-        boolean scopedProxy = name.equals(beanName) && beans.containsBean(SCOPED_TARGET + name);
-        if (scopedProxy || DataSourceChain.enlists(dataSource)) {
+        if (isScopedProxy(name, beanName) || DataSourceChain.enlists(dataSource)) {
             return DataSourceRole.ENLISTED_BY_TARGET;
         }
         return EnlistmentStatus.isEmbedded(

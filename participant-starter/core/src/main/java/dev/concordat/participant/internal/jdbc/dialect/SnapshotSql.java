@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of consistent reads in one product. Thread-safe. */
@@ -19,6 +18,11 @@ public sealed interface SnapshotSql {
 
     /** Begins a read-only transaction that holds a new snapshot. Auto-commit must be off. */
     Snapshot open(Connection connection, Duration timeout) throws SQLException;
+
+    /** Returns why the server may be a replica although it accepts writes, with the remedy. */
+    default Optional<String> findReplication(Connection connection) throws SQLException {
+        return Optional.empty();
+    }
 
     /** Creates a restore point and returns its position in the server's log. */
     String createRestorePoint(Connection connection, String name) throws SQLException;
@@ -38,8 +42,13 @@ public sealed interface SnapshotSql {
          */
         void importSnapshot(Connection connection, String handle) throws SQLException;
 
-        /** Ends the transaction. In the same round trip, finds a table that it has read and whose storage is newer than the snapshot. */
-        Optional<String> endTransaction(Connection connection, boolean commit) throws SQLException;
+        /**
+         * Ends the transaction. In the same round trip, finds a table that it has read and that does not show the snapshot.
+         *
+         * @param locksReleased whether the locks no longer show what was read, so that all tables must be unchanged
+         */
+        Optional<Violation> endTransaction(Connection connection, boolean commit, boolean locksReleased)
+                throws SQLException;
     }
 
     /** A product in which only the session that opened a snapshot can read it. */
@@ -48,13 +57,55 @@ public sealed interface SnapshotSql {
         /** Fails unless the transaction of {@link #open} is still the session's current one. */
         void verify(Connection connection) throws SQLException;
 
-        /** Whether a query failed because a table's storage is newer than the snapshot. */
-        boolean isTableRewritten(SQLException failure);
+        /** Returns the reader of the snapshot that {@link #open} has opened in this session. */
+        SessionReader reader(Connection session, String handle);
+    }
 
-        /** Returns the tables, views and routines of the session's schema that return current rows despite the snapshot. */
-        Set<String> listUnversionedObjects(Connection connection) throws SQLException;
+    /** Runs queries in the session of a snapshot, in place of the application's connections. Not thread-safe. */
+    interface SessionReader {
 
-        /** Returns one of those objects that the SQL uses. */
-        Optional<String> findReference(String sql, Set<String> objects);
+        /**
+         * Runs the execution with the session state of {@code own}, the application's connection.
+         *
+         * @throws Violation if the result would not be that of the snapshot
+         */
+        @Nullable
+        Object execute(Connection own, String sql, Execution execution) throws SQLException;
+    }
+
+    /** The execution of a statement of the application. */
+    @FunctionalInterface
+    interface Execution {
+        @Nullable
+        Object run() throws SQLException;
+    }
+
+    /** The reason why data is not from the snapshot. */
+    final class Violation extends SQLException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final boolean retryable;
+
+        private Violation(String message, boolean retryable) {
+            super(message);
+            this.retryable = retryable;
+        }
+
+        /** For a table or view that a new snapshot would show correctly. */
+        public static Violation changed(String table) {
+            return new Violation(
+                    table + " was created, replaced, truncated or rewritten after the snapshot was taken", true);
+        }
+
+        /** For anything that no snapshot covers. The message includes the remedy. */
+        public static Violation unversioned(String message) {
+            return new Violation(message, false);
+        }
+
+        /** Whether a new snapshot may succeed. */
+        public boolean isRetryable() {
+            return retryable;
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.embedded;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -71,6 +72,12 @@ final class EmbeddedDatabaseGuard {
     private void check(boolean isQuery) {
         BranchScope.current().ifPresent(scope -> {
             if (scope.isReadOnly()) {
+                if (isQuery && scope.snapshot().isPresent()) {
+                    throw SnapshotGuard.reject(
+                            scope,
+                            "the DataSource '" + dataSource + "' is an embedded database, which has no snapshots."
+                                    + " Query it in GlobalTransactionContext.outside(...)");
+                }
                 if (isQuery) {
                     return;
                 }

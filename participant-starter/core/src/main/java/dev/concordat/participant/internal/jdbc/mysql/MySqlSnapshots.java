@@ -5,29 +5,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Pattern;
 
 /** Opens InnoDB read views, which cannot be exported. */
 final class MySqlSnapshots implements SnapshotSql.SessionBound {
 
-    private static final int TABLE_DEFINITION_CHANGED = 1412;
     private static final String SAVEPOINT = "savepoint concordat_snapshot";
-    private static final Pattern QUERY =
-            Pattern.compile("[(\\s]*(?:select|with|values|table|show|explain)\\b", Pattern.CASE_INSENSITIVE);
-    /** Locking reads return current rows, and the rest would use the state of a session that readers share. */
-    private static final Pattern FORBIDDEN = Pattern.compile(
-            UnversionedObjects.LOCKING_READ.pattern() + "|\\b(?:into|get_lock)\\b|\\bfound_rows\\s*\\(|:=",
-            Pattern.CASE_INSENSITIVE);
+
+    private final ReplicationChannels channels = new ReplicationChannels();
 
     @Override
     public Snapshot open(Connection connection, Duration timeout) throws SQLException {
+        SchemaChanges changes = SchemaChanges.since(connection);
         // Every other isolation level ignores WITH CONSISTENT SNAPSHOT.
         MySqlDatabase.execute(connection, "set transaction isolation level repeatable read");
         MySqlDatabase.execute(connection, "start transaction with consistent snapshot, read only");
         MySqlDatabase.execute(connection, SAVEPOINT);
-        return new Snapshot(UUID.randomUUID().toString(), null);
+        return new Snapshot(
+                changes.format() + "."
+                        + Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), Character.MAX_RADIX),
+                null);
     }
 
     /** The savepoint does not survive a rollback by the server or a reconnect. This also releases metadata locks. */
@@ -42,24 +39,19 @@ final class MySqlSnapshots implements SnapshotSql.SessionBound {
     }
 
     @Override
+    public Optional<String> findReplication(Connection connection) throws SQLException {
+        return channels.find(connection);
+    }
+
+    /** The session's SQL mode is not known yet, so {@link QueryInspector} repeats this check. */
+    @Override
     public boolean permits(String sql) {
-        return SqlScanner.statements(sql).stream()
-                .allMatch(statement -> QUERY.matcher(statement).lookingAt()
-                        && !FORBIDDEN.matcher(statement).find());
+        return SqlReferences.of(sql, "").isPlainQuery()
+                || SqlReferences.of(sql, SqlReferences.NO_ESCAPES).isPlainQuery();
     }
 
     @Override
-    public boolean isTableRewritten(SQLException failure) {
-        return failure.getErrorCode() == TABLE_DEFINITION_CHANGED;
-    }
-
-    @Override
-    public Set<String> listUnversionedObjects(Connection connection) throws SQLException {
-        return UnversionedObjects.list(connection);
-    }
-
-    @Override
-    public Optional<String> findReference(String sql, Set<String> objects) {
-        return UnversionedObjects.findReference(sql, objects);
+    public SessionReader reader(Connection session, String handle) {
+        return new MySqlSessionReader(session, SchemaChanges.parse(handle));
     }
 }

@@ -21,14 +21,6 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     private static final Pattern NOTIFY =
             Pattern.compile("(?:^|;)\\s*notify\\b|\\bpg_notify\\s*\\(", Pattern.CASE_INSENSITIVE);
 
-    /** The transaction has a lock on each table that it has read. pg_class shows the snapshot, and the functions the present.
-     * OIDs below 16384 are the system catalogs. */
-    private static final String REWRITTEN = "select l.relation::regclass::text from pg_catalog.pg_locks l"
-            + " where l.pid = pg_catalog.pg_backend_pid() and l.locktype = 'relation' and l.relation >= 16384"
-            + " and case when pg_catalog.pg_relation_filenode(l.relation)"
-            + " <> coalesce((select c.relfilenode from pg_catalog.pg_class c where c.oid = l.relation), 0)"
-            + " then pg_catalog.pg_get_indexdef(l.relation) is null end";
-
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     /** The server ends the export of a frozen instance this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -59,12 +51,13 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     }
 
     @Override
-    public Optional<String> endTransaction(Connection connection, boolean commit) throws SQLException {
+    public Optional<Violation> endTransaction(Connection connection, boolean commit, boolean locksReleased)
+            throws SQLException {
         try (PreparedStatement statement =
-                connection.prepareStatement(REWRITTEN + (commit ? "; commit" : "; rollback"))) {
+                connection.prepareStatement((locksReleased ? ChangedRelations.ALL : ChangedRelations.LOCKED)
+                        + (commit ? "; commit" : "; rollback"))) {
             statement.execute();
-            ResultSet rows = statement.getResultSet();
-            return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
+            return ChangedRelations.first(statement.getResultSet());
         }
     }
 

@@ -41,8 +41,8 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void excludedDataSourceIsUnchanged() {
-        assertThat(postProcess(server, "reports")).isSameAs(server);
+    void excludedDataSourceKeepsItsClass() {
+        assertThat(postProcess(server, "reports")).isInstanceOf(DriverManagerDataSource.class);
 
         verify(dataSources).register("reports", server, DataSourceRole.EXCLUDED);
         assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();

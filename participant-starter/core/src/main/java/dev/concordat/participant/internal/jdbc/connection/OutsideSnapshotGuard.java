@@ -1,0 +1,92 @@
+package dev.concordat.participant.internal.jdbc.connection;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import java.lang.reflect.Modifier;
+import java.sql.CallableStatement;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+
+/**
+ * Fails a consistent read that gets rows from a DataSource that does not participate. Its writes, and all its work outside
+ * a read, are unchanged.
+ */
+public final class OutsideSnapshotGuard {
+
+    private final String description;
+    private final BranchEnlistment enlistment;
+
+    /** {@code description} names the DataSource and says why it does not participate. */
+    public OutsideSnapshotGuard(String description, BranchEnlistment enlistment) {
+        this.description = description;
+        this.enlistment = enlistment;
+    }
+
+    /** Whether the result of {@link #wrap} can still be injected by the DataSource's class. */
+    public static boolean keepsClassOf(DataSource dataSource) {
+        return !Modifier.isFinal(dataSource.getClass().getModifiers());
+    }
+
+    /** Returns a guarded proxy of the DataSource. */
+    public DataSource wrap(DataSource dataSource) {
+        return (DataSource) proxy(dataSource, keepsClassOf(dataSource), call -> {
+            boolean guarded = call.getMethod().getName().equals("getConnection")
+                    && SnapshotGuard.currentRead().isPresent()
+                    && !isBehindEnlistingWrapper();
+            Object result = call.proceed();
+            return guarded && result instanceof Connection connection ? wrap(connection) : result;
+        });
+    }
+
+    /** The target of a participating DataSource may be excluded. Its connections then read the snapshot through that one. */
+    private static boolean isBehindEnlistingWrapper() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                        .anyMatch(type -> type != OutsideSnapshotGuard.class
+                                && type.getPackage().equals(OutsideSnapshotGuard.class.getPackage())));
+    }
+
+    private Object wrap(Connection connection) {
+        return proxy(connection, false, call -> {
+            Object result = call.proceed();
+            boolean isCall = call.getMethod().getReturnType() == CallableStatement.class;
+            return result instanceof Statement statement
+                    ? proxy(statement, false, execution -> checkResult(connection, execution, isCall))
+                    : result;
+        });
+    }
+
+    private @Nullable Object checkResult(Connection connection, MethodInvocation call, boolean isCall)
+            throws Throwable {
+        Object result = call.proceed();
+        String method = call.getMethod().getName();
+        boolean returnsData = method.startsWith("execute")
+                ? result instanceof ResultSet || Boolean.TRUE.equals(result) || isCall
+                : method.equals("getMoreResults") && Boolean.TRUE.equals(result);
+        Optional<BranchScope> read = returnsData ? SnapshotGuard.currentRead() : Optional.empty();
+        if (read.isPresent()
+                && !EnlistingDataSource.enlists(connection)
+                && !enlistment.independentPackages().isCaller()) {
+            throw SnapshotGuard.reject(
+                    read.get(),
+                    description
+                            + ", so it would return data from outside the snapshot. Let it participate, which a pool"
+                            + " that may only read can do too, or query it in GlobalTransactionContext.outside(...)");
+        }
+        return result;
+    }
+
+    private static Object proxy(Object target, boolean ofClass, MethodInterceptor interceptor) {
+        ProxyFactory factory = new ProxyFactory(target);
+        factory.setProxyTargetClass(ofClass);
+        factory.addAdvice(interceptor);
+        return factory.getProxy();
+    }
+}
