@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +89,21 @@ class PostgresTccStoreIT {
                 .extracting(open -> open.branch().branch())
                 .hasSize(BACKLOG)
                 .startsWith(key(7), failing);
+    }
+
+    @Test
+    void successiveListingsReachEveryWaitingStep() {
+        jdbc.update("insert into concordat_tcc " + TccStore.COLUMNS
+                + " select transaction_id, n || '.0s.0tcc', participant, coordinator, name, state, arguments, timeout_ms"
+                + " from concordat_tcc, generate_series(1, 11) n");
+
+        Set<BranchKey> listed = IntStream.range(0, 2)
+                .mapToObj(scan -> store.listOpen(true))
+                .flatMap(List::stream)
+                .map(open -> open.branch().branch())
+                .collect(Collectors.toSet());
+
+        assertThat(listed.size()).isEqualTo(12 * BACKLOG);
     }
 
     @Test

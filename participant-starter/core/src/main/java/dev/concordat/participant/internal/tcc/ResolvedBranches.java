@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
@@ -24,6 +26,11 @@ public record ResolvedBranches(
             return Optional.of(false);
         }
         return cluster.outcomes(List.of(inquiry), TIMEOUT).map(response -> response.outcomes().stream()
-                .anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved())));
+                .anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved()) || isForgottenStep(branch, outcome)));
+    }
+
+    /** The coordinators forget a saga only when each step is acknowledged or resolved (R16), and an open step is not acknowledged. */
+    private static boolean isForgottenStep(BranchKey branch, BranchOutcome outcome) {
+        return outcome.forgottenBy() != null && StepIds.isStep(branch.branch());
     }
 }

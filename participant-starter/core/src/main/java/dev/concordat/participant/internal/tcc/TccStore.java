@@ -58,6 +58,9 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     final String table;
     final String fence;
 
+    /** The transaction at which the next listing of waiting steps begins. */
+    private volatile String nextSaga = "";
+
     /** The state of a record. Only an external try is visible while it is {@code TRYING}. */
     enum State {
         TRYING,
@@ -216,14 +219,25 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 participant());
     }
 
-    /** Lists the open branches. Failing ones and then waiting steps come last, so that they cannot crowd out the others. */
+    /**
+     * Lists the open branches. Failing ones and then waiting steps come last, so that they cannot crowd out the others. If the
+     * waiting steps exceed the limit, each listing continues where the previous one ended.
+     */
     final List<OpenRecord> listOpen(boolean withWaitingSteps) {
+        List<OpenRecord> found = queryOpen(withWaitingSteps);
+        if (found.size() == MAX_LISTED && found.get(MAX_LISTED - 1).isWaitingStep()) {
+            nextSaga = found.get(MAX_LISTED - 1).branch().branch().transaction().value();
+        }
+        return found;
+    }
+
+    private List<OpenRecord> queryOpen(boolean withWaitingSteps) {
         return jdbc.query(
                 "select transaction_id, branch, coordinator, timeout_ms, failures, resolution, " + ageExpression()
                         + " as age from " + table
                         + " where " + OPEN + " and participant = ?"
                         + (withWaitingSteps ? "" : " and not " + IS_WAITING_STEP) + " order by " + IS_WAITING_STEP
-                        + ", failures, transaction_id limit "
+                        + ", failures, (" + IS_WAITING_STEP + " and transaction_id < ?), transaction_id limit "
                         + MAX_LISTED,
                 (row, number) -> new OpenRecord(
                         new PreparedBranch(
@@ -235,7 +249,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                                 Duration.ofMillis(row.getLong("timeout_ms"))),
                         row.getInt("failures") > 0,
                         row.getString("resolution")),
-                participant());
+                participant(),
+                nextSaga);
     }
 
     /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
