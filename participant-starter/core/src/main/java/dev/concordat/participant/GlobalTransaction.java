@@ -31,7 +31,8 @@ public interface GlobalTransaction {
      * Leaves this saga open when the method that began or resumed it returns, instead of committing it. Its timeout keeps running.
      *
      * @return the id with which any instance can {@linkplain GlobalTransactional#resume() resume} the saga
-     * @throws IllegalTransactionStateException if this is not a saga, or this is a service that the saga has called
+     * @throws IllegalTransactionStateException if this is not a saga, if this is a service that the saga has called, or if the method
+     *     has joined a saga that expires before the method's own timeout
      */
     default TransactionId suspend() {
         throw new IllegalTransactionStateException(

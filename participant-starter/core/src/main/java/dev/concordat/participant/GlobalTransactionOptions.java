@@ -229,13 +229,13 @@ public record GlobalTransactionOptions(
 
     /**
      * Returns whether the exception aborts the transaction. The rule for the closest superclass applies; without a
-     * matching rule, unchecked exceptions abort.
+     * matching rule, unchecked exceptions abort, and in a saga checked ones too.
      */
     public boolean abortsOn(Throwable thrown) {
         int rollbackDistance = distanceToRule(rollbackFor, thrown.getClass());
         int noRollbackDistance = distanceToRule(noRollbackFor, thrown.getClass());
         if (rollbackDistance == Integer.MAX_VALUE && noRollbackDistance == Integer.MAX_VALUE) {
-            return thrown instanceof RuntimeException || thrown instanceof Error;
+            return saga() || thrown instanceof RuntimeException || thrown instanceof Error;
         }
         return rollbackDistance <= noRollbackDistance;
     }

@@ -37,7 +37,7 @@ public @interface GlobalTransactional {
     /** How to treat an existing global transaction. */
     Propagation propagation() default Propagation.REQUIRED;
 
-    /** Exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
+    /** Exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. In a saga, checked ones abort too. */
     Class<? extends Throwable>[] rollbackFor() default {};
 
     /** Exceptions that do not abort. If {@link #rollbackFor()} matches too, the closest superclass wins. */
@@ -55,6 +55,7 @@ public @interface GlobalTransactional {
     /**
      * Whether the transaction is a saga: after an abort, its {@code @TccBranch} methods are cancelled one at a time, last first. A saga
      * may run for days and be {@linkplain GlobalTransaction#suspend() suspended}. The method can join only another saga.
+     * Any exception aborts it, except those in {@link #noRollbackFor()} and a checked one after {@code suspend()}.
      */
     boolean saga() default false;
 

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import org.springframework.transaction.IllegalTransactionStateException;
 
 /** Exposes a {@link BranchScope} through the public {@link GlobalTransaction} interface. */
 record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
@@ -40,8 +41,18 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
         if (scope.saga().isEmpty()) {
             return GlobalTransaction.super.suspend();
         }
+        scope.joinedTimeouts().longestUnmet().ifPresent(this::rejectSuspension);
         scope.saga().get().requestSuspension();
         return id();
+    }
+
+    /** Also aborts, because a method that catches the exception would otherwise commit a saga that was meant to wait. */
+    private void rejectSuspension(Duration timeout) {
+        String message = "A method with the timeout " + timeout
+                + " cannot suspend the saga that it has joined, which expires in " + timeLeft()
+                + ". Raise the timeout where the saga begins, lower this method's, or use REQUIRES_NEW";
+        setRollbackOnly(message);
+        throw new IllegalTransactionStateException(message);
     }
 
     @Override

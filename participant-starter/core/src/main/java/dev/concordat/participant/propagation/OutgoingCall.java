@@ -46,10 +46,10 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall, SnapshotCall {
     default void onResponse(int status, Function<String, @Nullable List<String>> headers) {
         List<String> values = headers.apply(AbortHeader.NAME);
         // First, so that this cause is reported rather than a refused vote that results from it.
-        BranchRefusedException aborted =
-                values == null || values.isEmpty() ? null : onAbort(AbortHeader.parse(values.get(0)));
+        AbortHeader abort = values == null || values.isEmpty() ? null : AbortHeader.parse(values.get(0));
+        BranchRefusedException aborted = abort == null ? null : onAbort(abort);
         recordVotes(status, headers.apply(BranchesHeader.NAME));
-        if (aborted != null) {
+        if (aborted != null && SagaCalls.replacesResponse(abort)) {
             throw aborted;
         }
     }

@@ -8,6 +8,7 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /** Detects callees that would not keep the order of a saga. */
 final class SagaCalls {
@@ -22,6 +23,11 @@ final class SagaCalls {
                 UNSUPPORTED,
                 CallTarget.of(address) + " returned 400 without the header " + BranchesHeader.NAME
                         + ", as a starter does that does not support sagas. Upgrade every service that a saga calls");
+    }
+
+    /** Whether the application gets the abort instead of the response. A call that failed after a step keeps its own error. */
+    static boolean replacesResponse(@Nullable AbortHeader abort) {
+        return abort != null && !abort.reason().equals(AbortCause.FAILED_CALL);
     }
 
     /** Aborts a saga if a service on the way has rebuilt the header without the saga's parameters. */

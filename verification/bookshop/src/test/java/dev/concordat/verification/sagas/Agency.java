@@ -3,6 +3,7 @@ package dev.concordat.verification.sagas;
 import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
+import java.io.IOException;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -33,6 +34,16 @@ class Agency {
     @GlobalTransactional(resume = "#saga")
     public String resume(@PathVariable String trip, @PathVariable String saga, @RequestBody String scripts) {
         return run(trip, scripts);
+    }
+
+    @GlobalTransactional(saga = true)
+    public void beginAndDecline(String trip, String scripts) throws IOException {
+        throw new IOException(run(trip, scripts));
+    }
+
+    @GlobalTransactional(resume = "#saga")
+    public void resumeAndDecline(String trip, String saga, String scripts) throws IOException {
+        throw new IOException(run(trip, scripts));
     }
 
     private String run(String trip, String scripts) {

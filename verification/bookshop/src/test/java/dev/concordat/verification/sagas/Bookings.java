@@ -35,6 +35,11 @@ class Bookings {
         throw new IllegalStateException("planned");
     }
 
+    @TccBranch(name = "sold-out", cancel = "cancel")
+    public void failToBook(String trip, String item) {
+        throw new IllegalStateException("planned");
+    }
+
     @TccBranch(name = "bundle", cancel = "cancel")
     public void bundle(String trip, String item) {
         log(trip, "try " + item);

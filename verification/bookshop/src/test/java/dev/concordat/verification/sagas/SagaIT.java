@@ -1,15 +1,18 @@
 package dev.concordat.verification.sagas;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
+import dev.concordat.participant.Propagation;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
 import dev.concordat.participant.internal.cluster.Clusters;
@@ -82,6 +85,8 @@ class SagaIT {
 
     private static final GlobalTransactionOptions SAGA =
             GlobalTransactionOptions.DEFAULTS.withSaga().withTimeout(Duration.ofMinutes(5));
+    private static final GlobalTransactionOptions TOLERANT =
+            new GlobalTransactionOptions(null, null, Propagation.REQUIRED, List.of(), List.of(), true).withSaga();
     private static final Database DATABASE = database();
     private static final int HOME_PORT = Ports.free();
     private static final int AWAY_PORT = Ports.free();
@@ -136,17 +141,137 @@ class SagaIT {
     }
 
     @Test
-    void failedCallDoesNotCancelItsStepsBeforeThoseOfItsCallees() {
-        global.execute(SAGA, saga -> {
-            assertThatThrownBy(() -> run("a " + AWAY + "b c " + HOME + "d fail"))
-                    .hasMessageContaining("500");
-            assertThat(journal()).containsExactly("try a", "try b", "try c", "try d");
-            return true;
-        });
+    void checkedExceptionAbortsABegunSaga() {
+        assertThatThrownBy(() -> agency.beginAndDecline(trip, "a write")).isInstanceOf(IOException.class);
 
-        assertThat(journalWhen("committed"))
-                .contains("confirm a", "cancel d after 0", "cancel c after 1", "cancel b after 2")
-                .hasSize(8);
+        assertCancelled("a");
+    }
+
+    @Test
+    void checkedExceptionAbortsAResumedSaga() {
+        String id = agency.begin(trip, "a, suspend");
+
+        assertThatThrownBy(() -> agency.resumeAndDecline(trip, id, "b")).isInstanceOf(IOException.class);
+
+        assertCancelled("b", "a");
+    }
+
+    @Test
+    void checkedExceptionOfAJoiningSagaMethodAbortsAlthoughItIsCaught() {
+        assertThatThrownBy(
+                        () -> global.execute(SAGA, saga -> assertThatThrownBy(() -> agency.beginAndDecline(trip, "a"))))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+
+        assertCancelled("a");
+    }
+
+    @Test
+    void checkedExceptionAbortsASagaWithAKeyAndFreesTheKey() {
+        GlobalTransactionOptions keyed = SAGA.withName("decline").withIdempotencyKey(trip);
+        assertThatThrownBy(() -> global.execute(keyed, saga -> {
+                    throw new IOException(run("a"));
+                }))
+                .isInstanceOf(IOException.class);
+        assertCancelled("a");
+
+        String repeated = global.execute(keyed, saga -> "ran again");
+
+        assertThat(repeated).isEqualTo("ran again");
+    }
+
+    @Test
+    void checkedExceptionAfterSuspendSuspendsAndOneInNoRollbackForCommits() {
+        assertThatThrownBy(() -> agency.beginAndDecline(trip, "a, suspend")).isInstanceOf(IOException.class);
+        GlobalTransactionOptions lenient = new GlobalTransactionOptions(
+                        null, null, Propagation.REQUIRED, List.of(), List.of(IOException.class), false)
+                .withResume(TransactionId.parse(id()));
+
+        assertThatThrownBy(() -> global.execute(lenient, saga -> {
+                    throw new IOException(run("b"));
+                }))
+                .isInstanceOf(IOException.class);
+
+        assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try a", "try b", "confirm a", "confirm b");
+    }
+
+    @Test
+    void joiningMethodCannotSuspendASagaThatExpiresBeforeItsTimeout() {
+        assertThatThrownBy(() -> global.execute(SAGA, saga -> agency.beginLong(trip, "a, suspend")))
+                .hasMessageContaining("Raise the timeout where the saga begins");
+
+        assertCancelled("a");
+    }
+
+    @Test
+    void joiningMethodSuspendsASagaWithItsOwnTimeoutAndALongerOneMayOnlyJoin() {
+        String id = global.execute(SAGA.withTimeout(Duration.ofSeconds(45)), saga -> {
+            agency.beginLong(trip, "a");
+            return agency.begin(trip, "suspend");
+        });
+        agency.resume(trip, id, "read");
+
+        assertThat(journalWhen("committed")).containsExactly("try a", "confirm a");
+    }
+
+    @Test
+    void callThatFailsAfterAStepKeepsItsErrorAndAbortsTheSaga() {
+        assertAbortsAfterFailedCall(saga -> assertThatThrownBy(() -> run("a " + AWAY + "b c " + HOME + "d fail"))
+                .hasMessageContaining("500"));
+
+        assertCancelled("d", "c", "b", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "catch @away b fail ; read",
+                "catch ~away b ; read",
+                "@away catch @home b fail ; read",
+                "catch @away ~home b ; read"
+            })
+    void caughtFailureOrLostResponseAfterAStepAbortsTheSaga(String script) {
+        assertAbortsAfterFailedCall(saga -> run("a " + withPorts(script)));
+
+        assertCancelled("b", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@away write fail", "@away lock sold-out", "~away read", "@away ~home read"})
+    void callThatFailsWithoutAStepCanBeRetried(String script) {
+        global.execute(TOLERANT, saga -> run("catch " + withPorts(script) + " ; " + AWAY + "a"));
+
+        assertThat(journalWhen("committed")).containsExactly("try a", "confirm a");
+    }
+
+    private void assertAbortsAfterFailedCall(GlobalTransactionCallback<Object, RuntimeException> work) {
+        assertThatThrownBy(() -> global.execute(TOLERANT, work))
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
+                        .isEqualTo("failed-call"));
+    }
+
+    private static String withPorts(String script) {
+        return script.replace("away", "" + AWAY_PORT).replace("home", "" + HOME_PORT);
+    }
+
+    /** The row is that of a step whose resolution the service did not see while the coordinators still knew the saga. */
+    @Test
+    void openStepOfAForgottenSagaIsClosedWithoutItsHandler() {
+        String id = agency.begin(trip, "a, suspend");
+        String forgotten = TransactionId.of(
+                        1, trip.substring(0, TransactionId.RANDOM_BYTES).getBytes(US_ASCII))
+                .value();
+        SharedServers.execute(
+                DATABASE,
+                "insert into concordat_tcc (transaction_id, branch, participant, coordinator, name, state, arguments, timeout_ms)"
+                        + " select '" + forgotten + "', branch, participant, coordinator, name, state, arguments, 1"
+                        + " from concordat_tcc where transaction_id = '" + id + "'");
+
+        await().atMost(ServiceProcess.LIMIT).until(() -> SharedServers.query(
+                        DATABASE, "select state from concordat_tcc where transaction_id = '" + forgotten + "'")
+                .contains("cancelled"));
+
+        assertThat(journal()).containsExactly("try a");
+        agency.resume(trip, id, "read");
     }
 
     @ParameterizedTest
@@ -239,18 +364,18 @@ class SagaIT {
     @ExtendWith(OutputCaptureExtension.class)
     void commitLogsTheBranchesOfAllRequestsForARestore(CapturedOutput output) {
         String id = global.execute(SAGA, saga -> {
-            assertThatThrownBy(() -> run(AWAY + "a fail")).hasMessageContaining("409");
+            assertThatThrownBy(() -> run(AWAY + "sold-out")).hasMessageContaining("500");
             return agency.begin(trip, "b, suspend");
         });
 
         global.execute(
                 SAGA.withResume(TransactionId.parse(id)),
-                saga -> assertThatThrownBy(() -> run("c " + AWAY + "d fail")).hasMessageContaining("409"));
+                saga -> assertThatThrownBy(() -> run("c " + AWAY + "sold-out")).hasMessageContaining("500"));
 
         assertThat(output.getAll())
                 .containsOnlyOnce(id + ", listed=")
                 .contains(id + ", listed=[2.0s.0tcc, r1.1.0s.0tcc]");
-        assertThat(journalWhen("committed")).contains("cancel d after 0", "cancel a after 1", "confirm b", "confirm c");
+        assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try b", "try c", "confirm b", "confirm c");
     }
 
     @Test
@@ -518,7 +643,7 @@ class SagaIT {
     }
 
     @Test
-    void stepsKeepTheirOrderOverGrpc() throws IOException {
+    void grpcCallThatFailsAfterItsStepsAbortsTheSagaInOrder() throws IOException {
         MethodDescriptor<String, String> method = TextMethods.of(MethodDescriptor.MethodType.UNARY, "Trips/Run");
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder("Trips")
@@ -535,11 +660,12 @@ class SagaIT {
                 .intercept(AGENCY.getBean(GrpcClientPropagation.class))
                 .build();
         try {
-            assertThatThrownBy(() -> global.execute(SAGA, saga -> {
-                        ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, "a " + HOME + "b");
-                        return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, "c d fail");
-                    }))
-                    .hasMessageContaining("UNKNOWN");
+            assertAbortsAfterFailedCall(saga -> {
+                ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, "a " + HOME + "b");
+                return assertThatThrownBy(
+                                () -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, "c d fail"))
+                        .hasMessageContaining("UNKNOWN");
+            });
         } finally {
             channel.shutdownNow();
             server.shutdownNow();

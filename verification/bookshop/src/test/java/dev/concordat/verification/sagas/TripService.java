@@ -4,11 +4,13 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.verification.resources.Applications;
 import dev.concordat.verification.support.Database;
+import java.io.IOException;
 import java.util.Map;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -18,7 +20,10 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.server.ResponseStatusException;
 
-/** A service that runs scripts such as {@code flight @8080 hotel fail}, where {@code @port} sends the rest to another service. */
+/**
+ * A service that runs scripts such as {@code flight @8080 hotel fail}, where {@code @port} sends the rest to another service.
+ * {@code ~port} also loses the response, and {@code catch a ; b} runs {@code b} after {@code a} has failed.
+ */
 @RestController
 @Import(Bookings.class)
 class TripService {
@@ -31,6 +36,15 @@ class TripService {
         this.http = RestClient.builder()
                 .requestFactory(new SimpleClientHttpRequestFactory())
                 .requestInterceptor(propagation)
+                .requestInterceptor((request, body, next) -> {
+                    ClientHttpResponse response = next.execute(request, body);
+                    if (request.getURI().getQuery() != null) {
+                        response.getStatusCode();
+                        response.close();
+                        throw new IOException("planned loss");
+                    }
+                    return response;
+                })
                 .build();
     }
 
@@ -55,9 +69,18 @@ class TripService {
     @PostMapping("/run/{trip}")
     String run(@PathVariable String trip, @RequestBody String script) {
         String[] parts = script.split(" ", 2);
-        if (parts[0].startsWith("@")) {
+        if (parts[0].equals("catch")) {
+            String[] alternatives = parts[1].split(" ; ", 2);
+            try {
+                return run(trip, alternatives[0]);
+            } catch (RuntimeException planned) {
+                return run(trip, alternatives[1]);
+            }
+        }
+        if (parts[0].matches("[@~].*")) {
             http.post()
-                    .uri("http://127.0.0.1:" + parts[0].substring(1) + "/run/" + trip)
+                    .uri("http://127.0.0.1:" + parts[0].substring(1) + "/run/" + trip
+                            + (parts[0].startsWith("~") ? "?lost" : ""))
                     .body(parts[1])
                     .retrieve()
                     .toBodilessEntity();
@@ -68,6 +91,7 @@ class TripService {
             case "write" -> bookings.write(trip);
             case "read" -> bookings.read(trip);
             case "charge" -> bookings.chargeAndFail(trip, "charge");
+            case "sold-out" -> bookings.failToBook(trip, "sold-out");
             case "bundle" -> bookings.bundle(trip, "outer");
             case "lock" -> GlobalTransactionContext.lock(trip);
             default -> bookings.book(trip, parts[0]);

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.branch;
 
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.Vote;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,14 @@ final class AbortCauses {
         if (global == null) {
             global = cause;
         }
+    }
+
+    /** Aborts a saga if the branch list of an error response has a try that may be in effect. */
+    void addIfTryRemains(BranchesHeader failure) {
+        failure.branches().stream()
+                .filter(entry -> entry.vote() != Vote.READ_ONLY && StepIds.isTry(entry.branch()))
+                .findFirst()
+                .ifPresent(entry -> addGlobal(AbortCause.ofFailedCall(entry.branch())));
     }
 
     Optional<AbortCause> first() {

@@ -208,7 +208,9 @@ public final class BranchRegistry {
      */
     public synchronized BranchesHeader sealAndReportFailure(Collection<BranchId> rolledBack) {
         seal();
-        return new BranchReport(ownBranch, list(), locked).ofFailure(rolledBack);
+        BranchesHeader header = new BranchReport(ownBranch, list(), locked).ofFailure(rolledBack);
+        causes.addIfTryRemains(header);
+        return header;
     }
 
     /** Seals the registry and determines how the initiator completes the transaction. */

@@ -9,6 +9,8 @@ import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class CallBranches {
     private final HeldBranches held;
     private final AbortCauses causes;
     private final boolean toleratesLostCalls;
+    private final List<BranchId> withUnnamedBranches = new ArrayList<>();
     private int workCount;
     private boolean mayHaveUnnamedBranches;
 
@@ -81,6 +84,12 @@ public final class CallBranches {
             lifecycle.close(call, new Responded());
             recordLocks(header);
             recordFailure(header);
+            causes.addIfTryRemains(header);
+            // A callee that has taken a lock sends the same notice as one that has lost a call.
+            if (header.branches().stream().anyMatch(Entry::isLeftOut)
+                    && header.branches().stream().noneMatch(Entry::isLocked)) {
+                withUnnamedBranches.add(call);
+            }
         }
     }
 
@@ -103,6 +112,19 @@ public final class CallBranches {
             if (!toleratesLostCalls) {
                 causes.add("lost-call", detail);
             }
+        }
+    }
+
+    /** Returns the lost and the failed calls, also nested ones, whose branches may not all have been reported. */
+    public List<BranchId> incomplete() {
+        synchronized (registry) {
+            List<BranchId> calls = new ArrayList<>(withUnnamedBranches);
+            branches.forEach((branch, state) -> {
+                if (state instanceof Lost || (state instanceof LeftOut && !StepIds.isStep(branch))) {
+                    calls.add(branch);
+                }
+            });
+            return calls;
         }
     }
 

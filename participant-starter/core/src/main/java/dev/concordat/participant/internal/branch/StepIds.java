@@ -26,6 +26,14 @@ public final class StepIds {
         return branch.value().contains("." + MARKER);
     }
 
+    /** Whether the branch is a step whose effect other work can see before the decision. A held message has none. */
+    public static boolean isTry(BranchId branch) {
+        return isStep(branch)
+                && ResourceTag.nameIn(branch)
+                        .filter(name -> name.startsWith("tcc"))
+                        .isPresent();
+    }
+
     /** Whether the branch is a TCC try of a service that did not know that its transaction is a saga. */
     public static boolean isUnorderedTry(BranchId branch) {
         return !isStep(branch)

@@ -39,6 +39,7 @@ public final class BranchScope {
     private final HeldEnlistments enlistments = new HeldEnlistments();
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
     private final OpenTasks tasks;
+    private final JoinedTimeouts joinedTimeouts;
     private final ScopeLocks locks = new ScopeLocks(this);
     private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
     private volatile @Nullable OnePhaseCommit onePhase;
@@ -87,6 +88,7 @@ public final class BranchScope {
         this.registry = registry;
         this.nanos = nanos;
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
+        this.joinedTimeouts = new JoinedTimeouts(timeLeft);
         this.prepareMode = prepareMode;
         this.tasks = new OpenTasks(registry, this::nanosToDeadline);
         registry.setOpenListener(ContextSnapshot::markCurrentTaskParticipating);
@@ -167,6 +169,11 @@ public final class BranchScope {
 
     private long nanosToDeadline() {
         return deadline - nanos.getAsLong();
+    }
+
+    /** Returns the timeouts of the running methods that have joined this scope. */
+    public JoinedTimeouts joinedTimeouts() {
+        return joinedTimeouts;
     }
 
     /** Makes this the scope of a saga, before any work runs in it. */

@@ -13,6 +13,9 @@ public interface SagaContext {
     /** Makes the cancels wait for the rollback of a branch that holds locks. A failure makes the saga rollback-only. */
     void guard(BranchId branch);
 
+    /** Makes the saga rollback-only if a call without a complete response has begun a try. Call it when the scope's work has ended. */
+    void checkLostCalls();
+
     /** Makes the initiator leave the saga open when its method returns, instead of committing it. */
     void requestSuspension();
 

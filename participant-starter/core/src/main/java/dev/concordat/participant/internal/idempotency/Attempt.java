@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.initiator.KeyedTransactions;
+import dev.concordat.participant.internal.initiator.RollbackRules;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
 import java.util.Objects;
@@ -81,7 +82,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         try {
             result = callback.execute(transaction);
         } catch (Throwable thrown) {
-            if (!options.abortsOn(thrown)) {
+            if (!RollbackRules.aborts(scope, options, thrown)) {
                 try {
                     store(() -> StoredResults.writeException(thrown), false);
                 } catch (RuntimeException e) {

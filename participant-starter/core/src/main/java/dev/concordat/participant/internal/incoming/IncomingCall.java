@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -126,6 +127,7 @@ public final class IncomingCall {
     private synchronized BranchesHeader computeHeader(boolean failed, int status, @Nullable String problem) {
         BranchesHeader header = computedHeader;
         if (header == null) {
+            scope.saga().ifPresent(SagaContext::checkLostCalls);
             header = scope.clusterCheck()
                     .addClusterIds(failed || status >= MIN_ERROR_STATUS ? finishFailure() : finishSuccess(problem));
             computedHeader = header;

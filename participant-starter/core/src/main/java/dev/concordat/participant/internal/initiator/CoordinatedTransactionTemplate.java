@@ -214,7 +214,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 // A busy lock must not undo the earlier requests, because this one can be retried.
                 scope.saga().ifPresent(SagaContext::requestSuspension);
                 completeAfterException(thrown, scope, options);
-            } else if (options.abortsOn(thrown)) {
+            } else if (RollbackRules.aborts(scope, options, thrown)) {
                 PersistenceContextCleaner.clear();
                 initiator.abortAfterFailure(scope, thrown);
             } else {
@@ -252,17 +252,21 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private static <T extends @Nullable Object, E extends Throwable> T join(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        BranchScope scope = BranchScope.current().orElseThrow();
+        scope.joinedTimeouts().enter(options.timeout());
         try {
-            BranchScope.current().ifPresent(scope -> Guards.WRITES.lock(scope, options.locks(), options.lockWait()));
+            Guards.WRITES.lock(scope, options.locks(), options.lockWait());
             return callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
-            if (options.abortsOn(thrown)) {
-                BranchScope.current().ifPresent(scope -> scope.branches()
+            if (RollbackRules.aborts(scope, options, thrown)) {
+                scope.branches()
                         .setRollbackOnly(
                                 "requested",
-                                "joined work failed: " + thrown.getClass().getName()));
+                                "joined work failed: " + thrown.getClass().getName());
             }
             throw thrown;
+        } finally {
+            scope.joinedTimeouts().exit(options.timeout());
         }
     }
 

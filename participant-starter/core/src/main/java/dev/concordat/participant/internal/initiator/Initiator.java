@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.saga.Sagas;
 import dev.concordat.protocol.AbortHeader;
@@ -128,6 +129,7 @@ final class Initiator {
         if (scope.timeLeft().isZero()) {
             scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
         }
+        scope.saga().ifPresent(SagaContext::checkLostCalls);
         if (scope.branches().rollbackCause().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
             scope.enlistments().prepareAll().forEach(result -> scope.branches()

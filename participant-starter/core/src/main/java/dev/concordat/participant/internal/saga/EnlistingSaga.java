@@ -76,6 +76,11 @@ final class EnlistingSaga implements SagaContext {
         }
     }
 
+    @Override
+    public void checkLostCalls() {
+        LostCalls.check(scope, coordinators);
+    }
+
     private void abort(String reason, String detail) {
         scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
     }

@@ -1,0 +1,23 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
+
+/** Determines whether the exception of a method aborts the transaction that the method has begun, resumed or joined. */
+public final class RollbackRules {
+
+    private RollbackRules() {}
+
+    /** A suspension commits nothing, so after {@code suspend()} Spring's rule applies: a checked exception does not abort. */
+    public static boolean aborts(BranchScope scope, GlobalTransactionOptions options, Throwable thrown) {
+        boolean suspending =
+                scope.saga().filter(SagaContext::isSuspensionRequested).isPresent();
+        return (suspending ? withoutSaga(options) : options).abortsOn(thrown);
+    }
+
+    private static GlobalTransactionOptions withoutSaga(GlobalTransactionOptions options) {
+        return new GlobalTransactionOptions(
+                null, null, options.propagation(), options.rollbackFor(), options.noRollbackFor(), false);
+    }
+}
