@@ -23,8 +23,20 @@ record ExtraOptions(
 
     private static final ExtraOptions DEFAULTS = new ExtraOptions(null, List.of(), null, List.of(), false, null);
 
-    ExtraOptions {
-        idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
+    /** Not compact, because the class file would then lack the nullness of the list's elements. */
+    ExtraOptions(
+            @Nullable Duration awaitCompletion,
+            List<String> snapshot,
+            @Nullable String idempotencyKey,
+            List<@Nullable Object> idempotencyArguments,
+            boolean saga,
+            @Nullable TransactionId resume) {
+        this.awaitCompletion = awaitCompletion;
+        this.snapshot = snapshot;
+        this.idempotencyKey = idempotencyKey;
+        this.idempotencyArguments = Collections.unmodifiableList(new ArrayList<>(idempotencyArguments));
+        this.saga = saga;
+        this.resume = resume;
     }
 
     /** Returns the options that are attached to the list, or the defaults. */
