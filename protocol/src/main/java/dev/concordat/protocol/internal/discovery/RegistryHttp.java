@@ -1,5 +1,6 @@
 package dev.concordat.protocol.internal.discovery;
 
+import dev.concordat.protocol.internal.TlsSource;
 import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -134,7 +135,11 @@ public final class RegistryHttp {
         if (client == null || (context != null && !context.equals(client.sslContext()))) {
             HttpClient.Builder builder =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-            client = (context == null ? builder : builder.sslContext(context)).build();
+            if (context != null) {
+                builder.sslContext(context)
+                        .sslParameters(TlsSource.withOptions(tls, context.getDefaultSSLParameters()));
+            }
+            client = builder.build();
         }
         return client;
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +89,8 @@ final class HttpCall {
 
     /** Classifies a failure of this call. After the first byte, the node may have executed the request. */
     RequestResult resultOf(Throwable failure) {
-        if (failure instanceof SSLHandshakeException && (reader == null || isCertificateRejection(failure))) {
-            return new RequestResult.NotDelivered("no TLS connection to " + request.uri() + ": "
+        if (failure instanceof SSLException && (reader == null || isCertificateRejection(failure))) {
+            return new RequestResult.NotDelivered(RequestResult.NotDelivered.TLS_FAILURE + request.uri() + ": "
                     + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
         }
         return reader == null && failure instanceof IOException
@@ -99,7 +100,9 @@ final class HttpCall {
 
     /** With TLS 1.3 the server's handshake alert arrives after the request was written. The server has not read it. */
     private boolean isCertificateRejection(Throwable failure) {
-        return newConnection && String.valueOf(failure.getMessage()).contains("Received fatal alert");
+        return newConnection
+                && failure instanceof SSLHandshakeException
+                && String.valueOf(failure.getMessage()).contains("Received fatal alert");
     }
 
     /** Closes the connection, unless it is back in the pool. */

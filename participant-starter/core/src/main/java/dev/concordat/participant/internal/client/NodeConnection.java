@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.protocol.internal.TlsSource;
 import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,8 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -23,14 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A blocking connection to a coordinator, directly or through the JVM's HTTP proxy. It uses a channel, so an interrupt
+ * A blocking connection to a coordinator, directly or through the JVM's HTTP or SOCKS proxy. Except with SOCKS it uses a channel, so an interrupt
  * closes it and ends the wait. Deadlines are readings of {@link System#nanoTime}. Only {@link #close} is thread-safe.
  */
 final class NodeConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
-    private final SocketChannel channel;
+    private final Socket transport;
     private final Route route;
     private Socket socket;
     private boolean absoluteUris;
@@ -42,19 +45,25 @@ final class NodeConnection {
      */
     record Route(Endpoint node, @Nullable SSLContext tls) {}
 
-    private NodeConnection(Route route) throws IOException {
+    private NodeConnection(Route route, Socket transport) {
         this.route = route;
-        this.channel = SocketChannel.open();
-        this.socket = channel.socket();
+        this.transport = transport;
+        this.socket = transport;
     }
 
     /** Connects, and completes the TLS handshake. */
-    static NodeConnection open(Route route, long connectDeadline, long deadline) throws IOException {
-        NodeConnection connection = new NodeConnection(route);
+    static NodeConnection open(Route route, @Nullable Supplier<SSLContext> tls, long connectDeadline, long deadline)
+            throws IOException {
+        Proxy proxy = proxyOf(route.node());
+        NodeConnection connection = new NodeConnection(
+                route,
+                proxy.type() == Proxy.Type.SOCKS
+                        ? new Socket(proxy)
+                        : SocketChannel.open().socket());
         try {
-            connection.connect(route.node(), connectDeadline);
+            connection.connect(route.node(), proxy, connectDeadline);
             if (route.node().isSecure()) {
-                connection.startTls(route.node(), deadline);
+                connection.startTls(route.node(), tls, deadline);
             }
             return connection;
         } catch (IOException | RuntimeException e) {
@@ -63,24 +72,30 @@ final class NodeConnection {
         }
     }
 
-    private void connect(Endpoint node, long deadline) throws IOException {
-        InetSocketAddress proxy = proxyOf(node);
+    private void connect(Endpoint node, Proxy proxy, long deadline) throws IOException {
         socket.setTcpNoDelay(true);
-        socket.connect(proxy == null ? node.resolve() : proxy, millisUntil(deadline));
-        absoluteUris = proxy != null && !node.isSecure();
-        if (proxy != null && node.isSecure()) {
+        socket.connect(firstAddress(node, proxy), millisUntil(deadline));
+        absoluteUris = proxy.type() == Proxy.Type.HTTP && !node.isSecure();
+        if (proxy.type() == Proxy.Type.HTTP && node.isSecure()) {
             openTunnel(node.url().getHost() + ":" + node.port(), deadline);
         }
     }
 
-    private static @Nullable InetSocketAddress proxyOf(Endpoint node) {
+    private static InetSocketAddress firstAddress(Endpoint node, Proxy proxy) throws IOException {
+        if (proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress address) {
+            return new InetSocketAddress(address.getHostString(), address.getPort());
+        }
+        return proxy.type() == Proxy.Type.SOCKS && node.address() == null
+                ? InetSocketAddress.createUnresolved(node.serverName(), node.port())
+                : node.resolve();
+    }
+
+    /** An HTTP proxy would resolve the name itself, so it cannot reach one particular address. */
+    private static Proxy proxyOf(Endpoint node) {
         ProxySelector selector = ProxySelector.getDefault();
-        List<Proxy> proxies = selector == null || node.address() != null ? List.of() : selector.select(node.url());
-        return !proxies.isEmpty()
-                        && proxies.get(0).type() == Proxy.Type.HTTP
-                        && proxies.get(0).address() instanceof InetSocketAddress address
-                ? new InetSocketAddress(address.getHostString(), address.getPort())
-                : null;
+        List<Proxy> proxies = selector == null ? List.of() : selector.select(node.url());
+        Proxy proxy = proxies.isEmpty() ? Proxy.NO_PROXY : proxies.get(0);
+        return proxy.type() == Proxy.Type.HTTP && node.address() != null ? Proxy.NO_PROXY : proxy;
     }
 
     private void openTunnel(String authority, long deadline) throws IOException {
@@ -94,19 +109,23 @@ final class NodeConnection {
     }
 
     /** Verifies the certificate against the URL's host, whichever address is connected. */
-    private void startTls(Endpoint node, long deadline) throws IOException {
+    private void startTls(Endpoint node, @Nullable Supplier<SSLContext> tls, long deadline) throws IOException {
         SSLSocketFactory factory = route.tls() == null
                 ? (SSLSocketFactory) SSLSocketFactory.getDefault()
                 : route.tls().getSocketFactory();
         String name = node.serverName();
         SSLSocket secure = (SSLSocket) factory.createSocket(socket, name, node.port(), true);
-        SSLParameters parameters = secure.getSSLParameters();
+        SSLParameters parameters = TlsSource.withOptions(tls, secure.getSSLParameters());
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         boolean isIpv6 = name.contains(":");
         if (!isIpv6 && AddressRange.literal(name) == null) {
             parameters.setServerNames(List.of(new SNIHostName(name)));
         }
-        secure.setSSLParameters(parameters);
+        try {
+            secure.setSSLParameters(parameters);
+        } catch (IllegalArgumentException e) {
+            throw new SSLException("this JVM does not support the options of the SSL bundle (" + e.getMessage() + ")");
+        }
         secure.setSoTimeout(millisUntil(deadline));
         secure.startHandshake();
         socket = secure;
@@ -148,23 +167,31 @@ final class NodeConnection {
         return (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
     }
 
-    /** Whether the peer has closed this idle connection, or has sent something on it. Never blocks. */
+    /** Whether the peer has closed this idle connection, or has sent something on it. Blocks for a millisecond with SOCKS. */
     boolean isStale() {
+        SocketChannel channel = transport.getChannel();
         try {
+            if (channel == null) {
+                transport.setSoTimeout(1);
+                transport.getInputStream().read();
+                return true;
+            }
             channel.configureBlocking(false);
             int count = channel.read(ByteBuffer.allocate(1));
             channel.configureBlocking(true);
             return count != 0;
+        } catch (SocketTimeoutException silent) {
+            return false;
         } catch (IOException e) {
             LOG.trace("An idle connection is broken, node={}", route.node(), e);
             return true;
         }
     }
 
-    /** Closes the channel directly, because closing a TLS socket may block. */
+    /** Closes the transport directly, because closing a TLS socket may block. */
     void close() {
         try {
-            channel.close();
+            transport.close();
         } catch (IOException e) {
             LOG.debug("Could not close a connection, node={}", route.node(), e);
         }

@@ -51,6 +51,7 @@ final class NodeConnections {
         long now = System.nanoTime();
         return NodeConnection.open(
                 routeTo(node),
+                settings.tls(),
                 now + Math.min(deadline - now, settings.connectTimeout().toNanos()),
                 deadline);
     }

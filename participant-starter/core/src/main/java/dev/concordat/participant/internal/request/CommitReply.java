@@ -39,9 +39,12 @@ public sealed interface CommitReply {
         /** The reason if a retry would be rejected too. */
         public static final String REJECTED = "coordinator-rejected";
 
+        /** The reason if the last attempt failed in the TLS handshake. */
+        public static final String TLS_FAILURE = "tls-failure";
+
         /** Creates the reply for a request that no coordinator accepted. */
         public NothingDecided(String detail) {
-            this(UNAVAILABLE, detail);
+            this(detail.contains(RequestResult.NotDelivered.TLS_FAILURE) ? TLS_FAILURE : UNAVAILABLE, detail);
         }
 
         @Override

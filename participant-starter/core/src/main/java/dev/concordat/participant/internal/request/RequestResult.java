@@ -31,6 +31,9 @@ public sealed interface RequestResult {
      */
     record NotDelivered(String detail, Duration retryAfter) implements RequestResult {
 
+        /** How the detail of a failed TLS handshake begins. */
+        public static final String TLS_FAILURE = "no TLS connection to ";
+
         /** Creates a result without a requested back-off. */
         public NotDelivered(String detail) {
             this(detail, Duration.ZERO);

@@ -1,30 +1,40 @@
 package dev.concordat.participant.internal.settings;
 
-import java.util.function.Supplier;
+import dev.concordat.protocol.internal.TlsSource;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslOptions;
 
 /**
- * Supplies the SSL context (trust material and client certificate) for connections to the coordinators. It follows
+ * Supplies the SSL context (trust material and client certificate) and the options for connections to the coordinators. It follows
  * updates of its SSL bundle, and keeps the previous context if an update cannot be loaded.
  */
-public final class CoordinatorBundle implements Supplier<SSLContext> {
+public final class CoordinatorBundle implements TlsSource {
 
     static final String PROPERTY = "concordat.coordinator.ssl-bundle";
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorBundle.class);
 
     private final String name;
-    private volatile SSLContext context;
+    private volatile Loaded loaded;
+
+    private record Loaded(SSLContext context, SslOptions options) {
+
+        Loaded(SslBundle bundle) {
+            this(bundle.createSslContext(), Objects.requireNonNullElse(bundle.getOptions(), SslOptions.NONE));
+        }
+    }
 
     private CoordinatorBundle(SslBundles bundles, String name) {
         this.name = name;
-        this.context = bundles.getBundle(name).createSslContext();
+        this.loaded = new Loaded(bundles.getBundle(name));
         bundles.addBundleUpdateHandler(name, this::onBundleUpdate);
     }
 
@@ -61,7 +71,7 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
 
     private void onBundleUpdate(SslBundle bundle) {
         try {
-            context = bundle.createSslContext();
+            loaded = new Loaded(bundle);
             LOG.info("Reloaded the SSL bundle for connections to the coordinators, bundle={}", name);
         } catch (IllegalStateException e) {
             LOG.warn("Could not load the changed SSL bundle, keeping the previous one, bundle={}", name, e);
@@ -70,6 +80,17 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
 
     @Override
     public SSLContext get() {
-        return context;
+        return loaded.context();
+    }
+
+    @Override
+    public void applyOptions(SSLParameters parameters) {
+        SslOptions options = loaded.options();
+        if (options.getEnabledProtocols() != null) {
+            parameters.setProtocols(options.getEnabledProtocols());
+        }
+        if (options.getCiphers() != null) {
+            parameters.setCipherSuites(options.getCiphers());
+        }
     }
 }
