@@ -37,6 +37,8 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     private static final String ASSEMBLED_IN = BranchPropagationFilter.class.getName() + ".assembledIn";
 
+    private static final String CALL = BranchPropagationFilter.class.getName() + ".call";
+
     private final OutgoingCalls calls;
 
     /** Creates a filter that opens its calls with {@code calls}. */
@@ -51,7 +53,24 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         }
         builder.defaultRequest(
                         request -> BranchScope.current().ifPresent(scope -> request.attribute(ASSEMBLED_IN, scope)))
-                .filters(chain -> chain.add(LoadBalancers.indexIn(chain), this));
+                .filters(chain -> {
+                    int index = LoadBalancers.indexIn(chain);
+                    chain.add(index, this);
+                    if (index > 0) {
+                        chain.add(0, BranchPropagationFilter::watchOuterFilters);
+                    }
+                });
+    }
+
+    /** Runs above the filters that may turn a success into a failure. */
+    private static Mono<ClientResponse> watchOuterFilters(ClientRequest request, ExchangeFunction next) {
+        return Mono.defer(() -> {
+            ApplicationCall whole = new ApplicationCall();
+            return WatchedClientResponse.of(
+                    next.exchange(
+                            ClientRequest.from(request).attribute(CALL, whole).build()),
+                    whole);
+        });
     }
 
     /** Returns a client that has the filter: the given one if it has it already. */
@@ -72,7 +91,12 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-        return Mono.deferContextual(context -> exchange(scope(request, context), request, next, 0));
+        return Mono.deferContextual(context -> {
+            ApplicationCall whole = request.attribute(CALL).orElse(null) instanceof ApplicationCall outer
+                    ? outer
+                    : new ApplicationCall();
+            return WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
+        });
     }
 
     private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
@@ -85,10 +109,18 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     }
 
     private Mono<ClientResponse> exchange(
-            @Nullable BranchScope scope, ClientRequest request, ExchangeFunction next, int hops) {
+            @Nullable BranchScope scope,
+            ApplicationCall whole,
+            ClientRequest request,
+            ExchangeFunction next,
+            int hops) {
         Optional<OutgoingCall> opened;
         try {
-            opened = calls.open(scope, request.url(), request.headers().getFirst(TransactionHeader.NAME));
+            opened = calls.open(
+                    scope,
+                    request.method().name(),
+                    request.url(),
+                    request.headers().getFirst(TransactionHeader.NAME));
         } catch (BranchRefusedException e) {
             return Mono.error(e);
         }
@@ -96,10 +128,13 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
             return next.exchange(request);
         }
         OutgoingCall call = opened.get();
+        whole.add(call);
         ClientRequest sent = ClientRequest.from(request)
                 .headers(headers -> {
                     PortableHeaders.removeIf(headers, OutgoingCall::isRequestHeader);
                     headers.set(call.headerName(), call.header());
+                    OutgoingCall.cacheHeaders(call.scope(), request.method().name())
+                            .forEach(headers::set);
                 })
                 .build();
         NonRedirectingConnector.CallMarker redirectState = new NonRedirectingConnector.CallMarker();
@@ -117,8 +152,8 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                     return redirect.isEmpty()
                             ? Mono.just(response)
                             : response.releaseBody()
-                                    .then(Mono.defer(
-                                            () -> exchange(scope, follow(request, redirect.get()), next, hops + 1)));
+                                    .then(Mono.defer(() ->
+                                            exchange(scope, whole, follow(request, redirect.get()), next, hops + 1)));
                 });
     }
 

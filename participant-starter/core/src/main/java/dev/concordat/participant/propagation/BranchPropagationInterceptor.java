@@ -1,5 +1,7 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.http.CallFailures;
 import dev.concordat.participant.internal.http.DeferredResponse;
 import dev.concordat.participant.internal.http.InterceptorChain;
 import dev.concordat.participant.internal.http.LoadBalancers;
@@ -7,12 +9,14 @@ import dev.concordat.participant.internal.http.PortableHeaders;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
@@ -41,17 +45,36 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
+        ApplicationCall whole = request.getAttributes().get(CallFailures.ATTRIBUTE) instanceof ApplicationCall earlier
+                ? earlier
+                : new ApplicationCall();
+        ClientHttpResponse response = whole.watch(() -> followRedirects(whole, request, body, execution));
+        if (!whole.hasWork()) {
+            return response;
+        }
+        request.getAttributes().put(CallFailures.ATTRIBUTE, whole);
+        whole.onStatus(whole.watch(response::getStatusCode).value());
+        return new WatchedResponse(response, whole);
+    }
+
+    private ClientHttpResponse followRedirects(
+            ApplicationCall whole, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            throws IOException {
         HttpRequest hop = request;
         byte[] content = body;
         for (int hops = 0; ; hops++) {
-            Optional<OutgoingCall> opened =
-                    calls.open(address(request, hop), hop.getHeaders().getFirst(TransactionHeader.NAME));
+            Optional<OutgoingCall> opened = calls.open(
+                    BranchScope.current().orElse(null),
+                    hop.getMethod().name(),
+                    address(request, hop),
+                    hop.getHeaders().getFirst(TransactionHeader.NAME));
             if (hops > 0) {
                 InterceptorChain.rewindToAfter(this, execution);
             }
             if (opened.isEmpty()) {
                 return execution.execute(hop, content);
             }
+            whole.add(opened.get());
             ClientHttpResponse response;
             try {
                 response = exchange(opened.get(), hop, content, execution);
@@ -85,6 +108,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
             throws IOException {
         PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), call.header());
+        OutgoingCall.cacheHeaders(call.scope(), request.getMethod().name()).forEach(request.getHeaders()::set);
         ClientHttpResponse response;
         try {
             response = execution.execute(request, body);
@@ -111,6 +135,35 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
                         deferred.getStatusCode().value(),
                         deferred.getHeaders().getFirst(HttpHeaders.LOCATION))
                 : Optional.empty();
+    }
+
+    /** A response whose read errors are failures of its call. */
+    private record WatchedResponse(ClientHttpResponse delegate, ApplicationCall call) implements ClientHttpResponse {
+
+        @Override
+        public HttpStatusCode getStatusCode() throws IOException {
+            return delegate.getStatusCode();
+        }
+
+        @Override
+        public String getStatusText() throws IOException {
+            return delegate.getStatusText();
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return delegate.getHeaders();
+        }
+
+        @Override
+        public InputStream getBody() throws IOException {
+            return call.watchBody(call.watch(delegate::getBody));
+        }
+
+        @Override
+        public void close() {
+            delegate.close();
+        }
     }
 
     /** The next request of a call that was redirected. */

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.ThreadBinding;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
@@ -37,35 +38,45 @@ final class CallOrigin {
                 .or(() -> ThreadBinding.strayThreadOrigin().map(scope -> new CallOrigin(calls, scope, true)));
     }
 
+    BranchScope scope() {
+        return scope;
+    }
+
     /** Returns whether this is the context of the current thread. */
     boolean isCurrent() {
         return BranchScope.current().filter(scope::equals).isPresent();
     }
 
     /** Opens one attempt, like {@link OutgoingCalls#open(URI, String)}; {@code existingMarker} is its read-only header. */
-    Optional<LenientCall> open(URI address, @Nullable String existingHeader, @Nullable String existingMarker) {
+    Optional<LenientCall> open(
+            String method, URI address, @Nullable String existingHeader, @Nullable String existingMarker) {
         if (existingMarker != null && scope.snapshot().isPresent() && calls.isUnlisted(address)) {
             // An outer client has matched the service name, which a load balancer has replaced with this address.
             return SnapshotCall.open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs())
                     .map(call -> wrap(call, address, null));
         }
-        // Not rejected here, because the server may not be a participant.
+        if (stray && calls.isStrict() && needsBranch(address)) {
+            Guards.WRITES.rejectStrayThread();
+        }
+        // Otherwise not rejected here, because the server may not be a participant.
         return stray
-                ? openReadOnly(address, STRAY)
-                : calls.open(scope, address, existingHeader).map(call -> wrap(call, address, null));
+                ? openReadOnly(method, address, STRAY)
+                : calls.open(scope, method, address, existingHeader).map(call -> wrap(call, address, null));
     }
 
     /** Opens an attempt that gets no branch even on a listed host. A write there aborts for the given cause. */
-    Optional<LenientCall> openReadOnly(URI address, AbortCause cause) {
+    Optional<LenientCall> openReadOnly(String method, URI address, AbortCause cause) {
         if (!needsBranch(address)) {
-            return calls.open(scope, address, null).map(call -> wrap(call, address, null));
+            return calls.open(scope, method, address, null).map(call -> wrap(call, address, null));
         }
-        calls.servers().warnReadOnly(address, cause);
+        if (!calls.isStrict()) {
+            calls.servers().warnReadOnly(address, cause);
+        }
         return Optional.of(wrap(new ReadOnlyCall(scope, CallTarget.of(address)), address, cause));
     }
 
     private LenientCall wrap(OutgoingCall call, URI address, @Nullable AbortCause onWrite) {
-        return new LenientCall(calls, scope, call, address, onWrite);
+        return new LenientCall(calls, call, address, onWrite);
     }
 
     private boolean needsBranch(URI address) {

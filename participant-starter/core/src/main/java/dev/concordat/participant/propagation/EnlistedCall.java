@@ -8,9 +8,9 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.Vote;
 import java.net.URI;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,13 +28,21 @@ final class EnlistedCall implements OutgoingCall {
     private final BranchScope scope;
     private final BranchId branch;
     private final URI address;
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private boolean ended;
+
+    /** The branch list of a successful response that has work. */
+    private @Nullable BranchesHeader work;
 
     EnlistedCall(OutgoingCalls calls, BranchScope scope, BranchId branch, URI address) {
         this.calls = calls;
         this.scope = scope;
         this.branch = branch;
         this.address = address;
+    }
+
+    @Override
+    public BranchScope scope() {
+        return scope;
     }
 
     @Override
@@ -62,8 +70,8 @@ final class EnlistedCall implements OutgoingCall {
     }
 
     @Override
-    public void recordVotes(int status, @Nullable List<String> values) {
-        if (!ended.compareAndSet(false, true)) {
+    public synchronized void recordVotes(int status, @Nullable List<String> values) {
+        if (!end()) {
             return;
         }
         List<String> fields = values == null ? List.of() : values;
@@ -78,6 +86,7 @@ final class EnlistedCall implements OutgoingCall {
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             if (status < FIRST_ERROR) {
                 scope.branches().calls().recordResponse(branch, verified);
+                work = verified.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY) ? verified : null;
             } else {
                 scope.branches().calls().recordErrorResponse(branch, verified);
             }
@@ -152,14 +161,37 @@ final class EnlistedCall implements OutgoingCall {
 
     @Override
     public void onNoResponse(String problem) {
-        if (ended.compareAndSet(false, true)) {
+        if (end()) {
             markLost("no response from " + CallTarget.of(address) + ": " + problem);
         }
     }
 
-    /** Records that the transaction does not need this call's response. */
-    void abandon() {
-        if (ended.compareAndSet(false, true)) {
+    @Override
+    public synchronized boolean hasWork() {
+        return work != null;
+    }
+
+    @Override
+    public synchronized void onDiscarded(String problem) {
+        if (work != null) {
+            scope.branches()
+                    .calls()
+                    .recordDiscarded(
+                            work,
+                            "the call to " + CallTarget.of(address) + " failed after its work was done: " + problem);
+            work = null;
+        }
+    }
+
+    private synchronized boolean end() {
+        boolean first = !ended;
+        ended = true;
+        return first;
+    }
+
+    @Override
+    public void abandon() {
+        if (end()) {
             scope.branches().calls().recordAbandoned(branch, calls.participantAt(address));
         }
     }

@@ -4,18 +4,23 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
+import feign.AsyncClient;
 import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Response;
+import feign.ResponseInterceptor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +32,9 @@ public final class FeignPropagation implements Capability {
 
     private final OutgoingCalls calls;
 
+    /** The calls that have work, by the request that their response names. */
+    private final Map<Request, ApplicationCall> undecoded = Collections.synchronizedMap(new WeakHashMap<>());
+
     /** Creates a capability that opens its calls with {@code calls}. */
     public FeignPropagation(OutgoingCalls calls) {
         this.calls = calls;
@@ -34,19 +42,82 @@ public final class FeignPropagation implements Capability {
 
     @Override
     public Client enrich(Client client) {
-        return (request, options) -> execute(client, request, options);
+        return (request, options) -> {
+            ApplicationCall whole = new ApplicationCall();
+            return watch(whole, whole.watch(() -> execute(whole, client, request, options)));
+        };
     }
 
-    private Response execute(Client client, Request first, Request.Options options) throws IOException {
+    /** Redirects are left to the client, so a participant that has written refuses them. */
+    @Override
+    public AsyncClient<Object> enrich(AsyncClient<Object> client) {
+        return (request, options, context) -> {
+            Optional<OutgoingCall> opened = open(request);
+            if (opened.isEmpty()) {
+                return client.execute(request, options, context);
+            }
+            OutgoingCall call = opened.get();
+            ApplicationCall whole = new ApplicationCall();
+            whole.add(call);
+            return client.execute(withHeader(request, call, call.header()), options, context)
+                    .thenApply(response -> watch(whole, record(call, request, response)))
+                    .whenComplete((response, thrown) -> {
+                        if (thrown != null) {
+                            call.onNoResponse(thrown.getClass().getSimpleName());
+                        }
+                    });
+        };
+    }
+
+    /** Reports a response that cannot be decoded, or that an interceptor rejects. */
+    @Override
+    public ResponseInterceptor.Chain enrich(ResponseInterceptor.Chain chain) {
+        return context -> {
+            ApplicationCall whole = undecoded.remove(context.response().request());
+            return whole == null ? chain.next(context) : whole.watch(() -> chain.next(context));
+        };
+    }
+
+    private Response watch(ApplicationCall whole, Response response) {
+        whole.onStatus(response.status());
+        if (!whole.hasWork()) {
+            return response;
+        }
+        undecoded.put(response.request(), whole);
+        Response.Body body = response.body();
+        if (body == null || body.isRepeatable()) {
+            return response;
+        }
+        try {
+            return response.toBuilder()
+                    .body(whole.watchBody(whole.watch(body::asInputStream)), body.length())
+                    .build();
+        } catch (IOException e) {
+            response.close();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Optional<OutgoingCall> open(Request request) {
+        return calls.open(
+                BranchScope.current().orElse(null),
+                request.httpMethod().name(),
+                CallTarget.parse(request.url()),
+                first(request.headers(), TransactionHeader.NAME));
+    }
+
+    private Response execute(ApplicationCall whole, Client client, Request first, Request.Options options)
+            throws IOException {
         Request request = first;
         for (int hops = 0; ; hops++) {
             URI address = CallTarget.parse(request.url());
-            Optional<OutgoingCall> opened = calls.open(address, first(request.headers(), TransactionHeader.NAME));
+            Optional<OutgoingCall> opened = open(request);
             if (opened.isEmpty()) {
                 return calls.isExcluded(address)
                         ? executeOutside(client, request, options)
                         : client.execute(request, options);
             }
+            whole.add(opened.get());
             Response response = exchange(opened.get(), client, request, options);
             Optional<Redirect> redirect =
                     opened.get().isEnlisted() && options.isFollowRedirects() && hops < Redirect.MAX_HOPS
@@ -76,20 +147,29 @@ public final class FeignPropagation implements Capability {
 
     private static Response exchange(OutgoingCall call, Client client, Request request, Request.Options options)
             throws IOException {
-        Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
-        headers.keySet().removeIf(OutgoingCall::isRequestHeader);
-        headers.put(
-                call.headerName(),
-                List.of(honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header()));
+        String header = honorsDisabledRedirects(client) ? call.headerReportingRedirects() : call.header();
         Response response;
         try {
             response = client.execute(
-                    copy(request, request.httpMethod(), request.url(), headers, true),
-                    call.isEnlisted() ? withoutRedirects(options) : options);
+                    withHeader(request, call, header), call.isEnlisted() ? withoutRedirects(options) : options);
         } catch (IOException | RuntimeException | Error e) {
             call.onNoResponse(e.getClass().getSimpleName());
             throw e;
         }
+        return record(call, request, response);
+    }
+
+    private static Request withHeader(Request request, OutgoingCall call, String header) {
+        Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.putAll(request.headers());
+        headers.keySet().removeIf(OutgoingCall::isRequestHeader);
+        headers.put(call.headerName(), List.of(header));
+        OutgoingCall.cacheHeaders(call.scope(), request.httpMethod().name())
+                .forEach((name, value) -> headers.put(name, List.of(value)));
+        return copy(request, request.httpMethod(), request.url(), headers, true);
+    }
+
+    private static Response record(OutgoingCall call, Request request, Response response) {
         try {
             call.onResponse(response.status(), name -> values(response.headers(), name));
             return response.toBuilder().request(request).build();

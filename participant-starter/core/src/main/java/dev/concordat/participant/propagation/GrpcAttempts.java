@@ -3,11 +3,14 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.grpc.GrpcMapping;
 import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.ReadOnlyHeader;
 import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,21 +44,44 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         return new AttemptTracer(info.isTransparentRetry());
     }
 
-    private synchronized Map<String, String> open(AttemptTracer attemptTracer) {
+    private synchronized Map<String, String> open(AttemptTracer attemptTracer, @Nullable SocketAddress local) {
         if (!closed) {
             try {
                 if (!attempts.isEmpty()) {
-                    attemptTracer.call = opener.get();
-                    attempts.get(attempts.size() - 1).unprocessed = attemptTracer.transparentRetry;
+                    attemptTracer.call = takeUnprocessed(attemptTracer).orElseGet(opener);
                 }
                 attempts.add(attemptTracer);
-                return attemptTracer.call.headers();
+                return attemptTracer.call.headers(local);
             } catch (BranchRefusedException e) {
                 refusal = e;
             }
         }
         // A tracer cannot stop the attempt, but can keep it from writing.
         return Map.of(ReadOnlyHeader.NAME, new ReadOnlyHeader(Duration.ZERO).format());
+    }
+
+    /** No server has seen the attempt that a transparent retry replaces, as after GOAWAY, so its branch is used again. */
+    private Optional<LenientCall> takeUnprocessed(AttemptTracer retry) {
+        Optional<AttemptTracer> replaced = attempts.stream()
+                .filter(earlier -> retry.transparentRetry && earlier.ended && earlier.trailers == null)
+                .reduce((earlier, later) -> later);
+        replaced.ifPresent(attempts::remove);
+        return replaced.map(unprocessed -> unprocessed.call);
+    }
+
+    /** Closes the call without recording it, if its only attempt was rejected unprocessed. Returns the unused branch then. */
+    synchronized Optional<LenientCall> closeUnused() {
+        if (attempts.size() != 1 || refusal != null) {
+            return Optional.empty();
+        }
+        closed = true;
+        return Optional.of(attempts.get(0).call);
+    }
+
+    /** Records that the application has failed to process the response. */
+    synchronized void discard(Throwable failure) {
+        attempts.forEach(attemptTracer ->
+                attemptTracer.call.call().onDiscarded(failure.getClass().getSimpleName()));
     }
 
     /** Records all attempts, and returns the exception that replaces the call's result, if any. */
@@ -70,16 +96,16 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         for (AttemptTracer attemptTracer : attempts) {
             Metadata received = attemptTracer.trailers;
             Status own = attemptTracer.status;
-            if (received != null) {
-                boolean won = winner.equals(Optional.of(attemptTracer));
+            boolean won = winner.equals(Optional.of(attemptTracer));
+            if (winner.isPresent() && !won && (received == null || isFromProxy(own, received))) {
+                attemptTracer.call.abandon();
+            } else if (received != null) {
                 boolean discarded = own.isOk() && !(status.isOk() && won);
                 respond(
                         attemptTracer.call,
                         discarded ? FAILED : GrpcMapping.httpStatus(own),
                         fromParticipant && won,
                         received);
-            } else if (attemptTracer.unprocessed || (winner.isPresent() && own.getCode() == Status.Code.CANCELLED)) {
-                attemptTracer.call.abandon();
             } else {
                 attemptTracer.call.onNoResponse((own.getCode() == Status.Code.CANCELLED ? status : own)
                         .getCode()
@@ -87,6 +113,16 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
             }
         }
         return Optional.ofNullable(refusal);
+    }
+
+    private static boolean isFromProxy(Status status, Metadata trailers) {
+        return status.getCode() == Status.Code.UNAVAILABLE
+                && trailers.keys().stream().noneMatch(name -> name.startsWith("concordat-"));
+    }
+
+    /** Aborts after {@link #close}, like {@link LenientCall#onVotesRemoved}. */
+    BranchRefusedException onVotesRemoved() {
+        return first.onVotesRemoved();
     }
 
     /** Fails a consistent read whose call did not reach the holder. An enlisted call is already recorded as failed. */
@@ -112,11 +148,15 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         }
     }
 
+    /** Returns whether a replaced status has arrived together with its votes. */
+    static boolean hasVotes(@Nullable Metadata trailers) {
+        return trailers != null && GrpcMapping.value(trailers, UnverifiedRoute.HEADER) != null;
+    }
+
     private final class AttemptTracer extends ClientStreamTracer {
         private final boolean transparentRetry;
         private LenientCall call = first;
-        /** Whether gRPC knows that the server's application never saw this attempt. */
-        private boolean unprocessed;
+        private volatile boolean ended;
 
         private volatile @Nullable Metadata original;
         private volatile @Nullable Metadata trailers;
@@ -133,7 +173,7 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
         @Override
         public void streamCreated(Attributes transport, Metadata headers) {
-            GrpcMapping.replace(headers, open(this));
+            GrpcMapping.replace(headers, open(this, transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR)));
         }
 
         @Override
@@ -144,7 +184,8 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status result) {
-            status = result;
+            status = GrpcMapping.isUnverified(result) && hasVotes(trailers) ? Status.OK : result;
+            ended = true;
         }
     }
 }

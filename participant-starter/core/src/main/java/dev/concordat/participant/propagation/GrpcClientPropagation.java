@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.grpc.GrpcMapping;
 import dev.concordat.participant.internal.http.CallTarget;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -51,14 +52,14 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
         if (unary) {
             return new GrpcUnaryCall<>(
                     origin.orElseThrow(),
+                    GrpcMapping.httpMethod(method),
                     address,
                     attempts -> next.newCall(method, marked.withStreamTracerFactory(attempts)));
         }
         ClientCall<Q, R> stream = next.newCall(method, marked);
         if (origin.isPresent()) {
-            stream = new GrpcStreamingCall<>(
-                    origin.get(), address, method.getType().serverSendsOneMessage(), stream);
+            stream = new GrpcStreamingCall<>(origin.get(), address, method, stream);
         }
-        return new GrpcStreamGuard<>(origin.orElse(null), calls.servers(), address, stream);
+        return new GrpcStreamGuard<>(origin.orElse(null), calls, address, stream);
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.grpc.BranchServerCall;
+import dev.concordat.participant.internal.grpc.EntryServerCall;
 import dev.concordat.participant.internal.grpc.GrpcMapping;
 import dev.concordat.participant.internal.grpc.PlainCallListener;
 import dev.concordat.participant.internal.incoming.CallRejectedException;
@@ -9,6 +10,7 @@ import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.RefusalLog;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
@@ -16,11 +18,14 @@ import dev.concordat.protocol.TransactionHeader;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -64,12 +69,15 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<IncomingCall> opened;
         try {
-            opened = JOINED.get() ? Optional.empty() : open(call.getMethodDescriptor(), headers);
+            opened = JOINED.get() ? Optional.empty() : open(call, headers);
         } catch (CallRejectedException e) {
             return reject(call, e.problem(), BranchesHeader.NAME, "");
         }
         if (opened.isEmpty()) {
-            return new PlainCallListener<>(next.startCall(markStream(call), headers));
+            return new PlainCallListener<>(
+                    JOINED.get()
+                            ? next.startCall(markStream(call), headers)
+                            : new EntryServerCall<>(markStream(call)).start(next, headers));
         }
         Optional<SnapshotHeader> snapshot = opened.get().scope().snapshot();
         Optional<Holder> holder = snapshot.flatMap(calls.get().orElseThrow()::findSnapshotHolder);
@@ -86,10 +94,13 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
                         .start(next, metadata));
     }
 
-    private static <Q> ServerCall.Listener<Q> reject(
-            ServerCall<Q, ?> call, Problem problem, String trailer, String value) {
+    private <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Problem problem, String trailer, String value) {
+        Map<String, String> fields = new HashMap<>(Map.of(trailer, value, GrpcMapping.PROBLEM, problem.slug()));
+        if (problem.slug().equals(GrpcMapping.HELD_ELSEWHERE)) {
+            fields.put(GrpcMapping.INSTANCE, calls.get().orElseThrow().instance());
+        }
         Metadata trailers = new Metadata();
-        GrpcMapping.replace(trailers, Map.of(trailer, value, GrpcMapping.PROBLEM, problem.slug()));
+        GrpcMapping.replace(trailers, fields);
         call.close(GrpcMapping.status(problem), trailers);
         return new ServerCall.Listener<>() {};
     }
@@ -107,7 +118,7 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
         };
     }
 
-    private Optional<IncomingCall> open(MethodDescriptor<?, ?> method, Metadata headers) throws CallRejectedException {
+    private Optional<IncomingCall> open(ServerCall<?, ?> call, Metadata headers) throws CallRejectedException {
         String value = GrpcMapping.value(headers, TransactionHeader.NAME);
         if (value == null) {
             String marker = GrpcMapping.value(headers, ReadOnlyHeader.NAME);
@@ -117,7 +128,7 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
         }
         IncomingCalls incoming = calls.get().orElseThrow(() -> new CallRejectedException(Problem.NOT_A_PARTICIPANT));
         TransactionHeader header = IncomingCalls.parse(value);
-        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+        if (call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
             throw new CallRejectedException(new Problem(
                     Problem.NOT_IMPLEMENTED, "branch-refused", "Refused", GrpcMapping.STREAMS_ARE_READ_ONLY));
         }
@@ -125,7 +136,12 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
         if (holder.isPresent()) {
             throw new CallRejectedException(heldElsewhere(holder.get()));
         }
-        return Optional.of(incoming.open(header));
+        IncomingCall opened = incoming.open(header);
+        SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        if (UnverifiedRoute.isIndirect(value, UnverifiedRoute.parameter(peer))) {
+            opened.markRouteUnverified();
+        }
+        return Optional.of(opened);
     }
 
     private static Problem heldElsewhere(Holder holder) {

@@ -1,7 +1,5 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.grpc.GrpcMapping;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
@@ -21,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final @Nullable CallOrigin origin;
-    private final KnownServers servers;
+    private final OutgoingCalls calls;
     private final URI address;
 
     /** Null until the response headers arrive. */
     private volatile @Nullable Boolean fromParticipant;
 
-    GrpcStreamGuard(@Nullable CallOrigin origin, KnownServers servers, URI address, ClientCall<Q, R> delegate) {
+    GrpcStreamGuard(@Nullable CallOrigin origin, OutgoingCalls calls, URI address, ClientCall<Q, R> delegate) {
         super(delegate);
         this.origin = origin;
-        this.servers = servers;
+        this.calls = calls;
         this.address = address;
     }
 
@@ -82,13 +80,12 @@ final class GrpcStreamGuard<Q, R> extends SimpleForwardingClientCall<Q, R> {
     private void checkSend(BranchScope scope) {
         rejectConsistentRead(scope);
         Boolean marked = fromParticipant;
-        if (marked == null ? servers.hasParticipated(address) : marked) {
+        if (calls.isStrict() || (marked == null ? calls.servers().hasParticipated(address) : marked)) {
             String detail = "the stream " + CallTarget.of(address) + " was opened outside this global transaction, so"
                     + " its writes could not be rolled back. Write with unary calls, open a stream that only reads in"
                     + " the transaction, or give up atomicity by sending in GlobalTransactionContext.outside(...)";
-            scope.branches().setGlobalRollbackOnly(new AbortCause("streaming-call", detail));
-            throw new BranchRefusedException(scope.transaction(), detail, null);
+            throw OutgoingCalls.reject(scope, "streaming-call", detail);
         }
-        servers.warnStreamOpenedOutside(address);
+        calls.servers().warnStreamOpenedOutside(address);
     }
 }

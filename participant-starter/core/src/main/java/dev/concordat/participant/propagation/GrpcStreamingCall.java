@@ -3,10 +3,12 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.grpc.GrpcMapping;
+import dev.concordat.participant.internal.http.CallTarget;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.net.URI;
 
@@ -18,26 +20,35 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
     private final CallOrigin origin;
     private final URI address;
-    private final boolean singleResponse;
+    private final MethodDescriptor<Q, R> method;
     private boolean responded;
 
-    GrpcStreamingCall(CallOrigin origin, URI address, boolean singleResponse, ClientCall<Q, R> delegate) {
+    GrpcStreamingCall(CallOrigin origin, URI address, MethodDescriptor<Q, R> method, ClientCall<Q, R> delegate) {
         super(delegate);
         this.origin = origin;
         this.address = address;
-        this.singleResponse = singleResponse;
+        this.method = method;
     }
 
     @Override
     public void start(Listener<R> listener, Metadata headers) {
         LenientCall call = origin.openReadOnly(
-                        address, new AbortCause("streaming-call", GrpcMapping.STREAMS_ARE_READ_ONLY))
+                        GrpcMapping.httpMethod(method),
+                        address,
+                        new AbortCause("streaming-call", GrpcMapping.STREAMS_ARE_READ_ONLY))
                 .orElseThrow();
-        GrpcMapping.replace(headers, call.headers());
+        GrpcMapping.replace(headers, call.headers(null));
         super.start(
                 new SimpleForwardingClientCallListener<>(listener) {
+                    private boolean hasHeaders;
+
                     @Override
                     public void onHeaders(Metadata received) {
+                        hasHeaders = true;
+                        Status checked = checkParticipant(call, received);
+                        if (!checked.isOk()) {
+                            throw checked.asRuntimeException();
+                        }
                         if (call.scope().snapshot().isPresent()) {
                             requireSnapshot(call, received);
                         }
@@ -51,7 +62,8 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        deliver(() -> listener.onClose(result(call, status, trailers), trailers));
+                        Status checked = status.isOk() && !hasHeaders ? checkParticipant(call, trailers) : status;
+                        deliver(() -> listener.onClose(result(call, checked, trailers), trailers));
                     }
                 },
                 headers);
@@ -61,7 +73,7 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
     @Override
     public void halfClose() {
         synchronized (this) {
-            if (singleResponse && !responded && origin.isCurrent()) {
+            if (method.getType().serverSendsOneMessage() && !responded && origin.isCurrent()) {
                 origin.track(address);
             }
         }
@@ -73,6 +85,21 @@ final class GrpcStreamingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
             responded = true;
         }
         origin.run(callback);
+    }
+
+    /** Fails in strict mode if the server ignores the read-only marker. */
+    private Status checkParticipant(LenientCall call, Metadata headers) {
+        if (!call.calls().isStrict()
+                || call.calls().acceptsStubs()
+                || call.onWrite() == null
+                || GrpcMapping.hasMarker(headers)) {
+            return Status.OK;
+        }
+        return GrpcMapping.aborted(OutgoingCalls.reject(
+                call.scope(),
+                "no-participant",
+                CallTarget.of(address) + " does not participate in global transactions, so it may write in this stream."
+                        + " Add the starter there, or give up atomicity with concordat.propagation.excluded-hosts"));
     }
 
     /** Checks the snapshot before the first message, because the application may not read the stream to its end. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
-    private static final int MAX_SENDS = 32;
-
     private final CallOrigin origin;
+    private final String method;
     private final URI address;
+    private final HolderSearch search = new HolderSearch();
     private final Function<GrpcAttempts, ClientCall<Q, R>> channel;
     private final Context context = Context.current();
     private final List<Consumer<ClientCall<Q, R>>> operations = new ArrayList<>();
@@ -35,9 +36,11 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
     private final SynchronizationContext sequence = new SynchronizationContext((thread, failure) -> abort(failure));
 
     private volatile @Nullable ClientCall<Q, R> current;
+    private volatile boolean canceled;
 
-    GrpcUnaryCall(CallOrigin origin, URI address, Function<GrpcAttempts, ClientCall<Q, R>> channel) {
+    GrpcUnaryCall(CallOrigin origin, String method, URI address, Function<GrpcAttempts, ClientCall<Q, R>> channel) {
         this.origin = origin;
+        this.method = method;
         this.address = address;
         this.channel = channel;
     }
@@ -46,22 +49,21 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
     public void start(Listener<R> listener, Metadata headers) {
         origin.track(address);
         try {
-            send(listener, headers, 1);
+            send(listener, headers, open());
         } catch (RuntimeException | Error e) {
             origin.release();
             throw e;
         }
     }
 
-    private void send(Listener<R> listener, Metadata headers, int sends) {
-        LenientCall first = open();
+    private void send(Listener<R> listener, Metadata headers, LenientCall first) {
         GrpcAttempts attempts = new GrpcAttempts(first, this::open);
         Metadata sent = GrpcMapping.copy(headers);
-        GrpcMapping.replace(sent, first.headers());
+        GrpcMapping.replace(sent, first.headers(null));
         try {
             ClientCall<Q, R> call = channel.apply(attempts);
             current = call;
-            call.start(new Response(listener, headers, attempts, sends), sent);
+            call.start(new Response(listener, headers, attempts), sent);
         } catch (RuntimeException | Error e) {
             first.abandon();
             throw e;
@@ -69,7 +71,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
     }
 
     private LenientCall open() {
-        return origin.open(address, null, null).orElseThrow();
+        return origin.open(method, address, null, null).orElseThrow();
     }
 
     private void perform(Consumer<ClientCall<Q, R>> operation) {
@@ -112,6 +114,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
+        canceled = true;
         perform(call -> call.cancel(message, cause));
     }
 
@@ -125,15 +128,15 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
         private final Listener<R> listener;
         private final Metadata requestHeaders;
         private final GrpcAttempts attempts;
-        private final int sends;
+
         private final List<Runnable> withheld = new ArrayList<>();
         private boolean fromParticipant;
+        private int messages;
 
-        Response(Listener<R> listener, Metadata requestHeaders, GrpcAttempts attempts, int sends) {
+        Response(Listener<R> listener, Metadata requestHeaders, GrpcAttempts attempts) {
             this.listener = listener;
             this.requestHeaders = requestHeaders;
             this.attempts = attempts;
-            this.sends = sends;
         }
 
         @Override
@@ -149,34 +152,73 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void onMessage(R message) {
+            messages++;
             withheld.add(() -> listener.onMessage(message));
         }
 
         @Override
-        public void onClose(Status status, Metadata trailers) {
-            Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers);
-            boolean heldElsewhere = !status.isOk()
+        public void onClose(Status received, Metadata trailers) {
+            boolean heldElsewhere = !received.isOk()
                     && GrpcMapping.HELD_ELSEWHERE.equals(GrpcMapping.value(trailers, GrpcMapping.PROBLEM));
+            boolean again = heldElsewhere
+                    && !canceled
+                    && !origin.scope().timeLeft().isZero()
+                    && search.onMiss(GrpcMapping.value(trailers, GrpcMapping.INSTANCE));
+            Optional<LenientCall> unused = again ? attempts.closeUnused() : Optional.empty();
+            if (unused.isPresent()) {
+                sendAgain(unused::orElseThrow);
+                return;
+            }
+            Status status = result(received, trailers);
+            Optional<BranchRefusedException> refusal = attempts.close(status, fromParticipant, trailers)
+                    .or(() -> Optional.of(status)
+                            .filter(GrpcMapping::isUnverified)
+                            .map(any -> attempts.onVotesRemoved()));
             if (refusal.isPresent()) {
                 fail(refusal.get(), trailers);
-            } else if (heldElsewhere && sends < MAX_SENDS) {
-                sequence.execute(context.wrap(this::sendAgain));
+            } else if (again) {
+                sendAgain(GrpcUnaryCall.this::open);
             } else {
                 if (heldElsewhere) {
                     attempts.onHolderNotReached(status);
                 }
-                origin.run(() -> listener.onClose(deliver(status), trailers));
+                origin.run(() -> close(status, trailers));
             }
         }
 
-        private void sendAgain() {
-            try {
-                send(listener, requestHeaders, sends + 1);
-            } catch (RuntimeException e) {
-                fail(e, new Metadata());
-                return;
+        /** Returns the status that the application will see. A stub reports a success without exactly one message as an error. */
+        private Status result(Status received, Metadata trailers) {
+            boolean restored = GrpcMapping.isUnverified(received) && GrpcAttempts.hasVotes(trailers) && fromParticipant;
+            if (!received.isOk() && !restored) {
+                return received;
             }
-            operations.forEach(GrpcUnaryCall.this::apply);
+            if (canceled) {
+                return Status.CANCELLED.withDescription("the call was canceled before its response was delivered");
+            }
+            return messages == 1
+                    ? Status.OK
+                    : Status.INTERNAL.withDescription("a unary call received " + messages + " responses");
+        }
+
+        private void sendAgain(Supplier<LenientCall> branch) {
+            sequence.execute(context.wrap(() -> {
+                try {
+                    send(listener, requestHeaders, branch.get());
+                } catch (RuntimeException e) {
+                    fail(e, new Metadata());
+                    return;
+                }
+                operations.forEach(GrpcUnaryCall.this::apply);
+            }));
+        }
+
+        private void close(Status status, Metadata trailers) {
+            try {
+                listener.onClose(deliver(status), trailers);
+            } catch (RuntimeException | Error e) {
+                attempts.discard(e);
+                throw e;
+            }
         }
 
         private void fail(RuntimeException cause, Metadata trailers) {
@@ -188,6 +230,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
                 withheld.forEach(Runnable::run);
                 return status;
             } catch (RuntimeException | Error e) {
+                attempts.discard(e);
                 return Status.CANCELLED
                         .withDescription("the response observer threw an exception")
                         .withCause(e);

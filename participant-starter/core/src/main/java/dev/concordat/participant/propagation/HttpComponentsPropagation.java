@@ -1,27 +1,23 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.CallTarget;
-import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.util.Arrays;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Optional;
 import org.apache.hc.client5.http.classic.ExecChain;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
 import org.apache.hc.client5.http.impl.ChainElement;
+import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
-import org.apache.hc.core5.http.NameValuePair;
-import org.jspecify.annotations.Nullable;
+import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
 
 /**
  * Propagates the global transaction through an Apache HttpClient that is used directly:
- * {@code propagation.addTo(HttpClients.custom()).build()}. It runs below the client's redirects, retries and
- * authentication, so each of their exchanges is a separate call. Thread-safe.
+ * {@code propagation.addTo(HttpClients.custom()).build()}, or the same with {@code HttpAsyncClients}. Each redirect, retry
+ * and authentication has its own branch. Thread-safe.
  */
 public final class HttpComponentsPropagation implements ExecChainHandler {
 
@@ -34,47 +30,82 @@ public final class HttpComponentsPropagation implements ExecChainHandler {
 
     /** Adds this handler to a client builder. */
     public HttpClientBuilder addTo(HttpClientBuilder builder) {
-        return builder.addExecInterceptorAfter(ChainElement.PROTOCOL.name(), "concordat", this);
+        return builder.addExecInterceptorFirst("concordat-call", this::executeCall)
+                .addExecInterceptorBefore(
+                        ChainElement.PROTOCOL.name(), "concordat-cache", HttpComponentsPropagation::bypassCache)
+                .addExecInterceptorAfter(ChainElement.PROTOCOL.name(), "concordat", this);
+    }
+
+    /** Adds propagation to the builder of an asynchronous client. Wait for each response in the transaction. */
+    public HttpAsyncClientBuilder addTo(HttpAsyncClientBuilder builder) {
+        HttpComponentsAsync handlers = new HttpComponentsAsync(calls);
+        return builder.addExecInterceptorFirst("concordat-call", handlers::executeCall)
+                .addExecInterceptorBefore(
+                        ChainElement.PROTOCOL.name(), "concordat-cache", HttpComponentsAsync::bypassCache)
+                .addExecInterceptorAfter(ChainElement.PROTOCOL.name(), "concordat", handlers);
+    }
+
+    private static ClassicHttpResponse bypassCache(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+            throws IOException, HttpException {
+        HttpComponentsCall.in(scope.clientContext).ifPresent(call -> call.bypassCache(request));
+        return chain.proceed(request, scope);
+    }
+
+    private ClassicHttpResponse executeCall(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
+            throws IOException, HttpException {
+        HttpComponentsCall call = new HttpComponentsCall(calls);
+        call.begin(scope.clientContext);
+        ApplicationCall whole = call.whole();
+        ClassicHttpResponse response;
+        try {
+            response = whole.watch(() -> chain.proceed(request, scope));
+        } finally {
+            call.end();
+        }
+        whole.onStatus(response.getCode());
+        if (whole.hasWork() && response.getEntity() != null) {
+            response.setEntity(new HttpEntityWrapper(response.getEntity()) {
+                @Override
+                public InputStream getContent() throws IOException {
+                    return whole.watchBody(whole.watch(super::getContent));
+                }
+
+                @Override
+                public void writeTo(OutputStream out) throws IOException {
+                    try (InputStream content = getContent()) {
+                        content.transferTo(out);
+                    }
+                }
+            });
+        }
+        return response;
     }
 
     @Override
     public ClassicHttpResponse execute(ClassicHttpRequest request, ExecChain.Scope scope, ExecChain chain)
             throws IOException, HttpException {
-        Optional<OutgoingCall> opened = calls.open(address(request), existingHeader(request));
+        Optional<HttpComponentsCall> enclosing = HttpComponentsCall.in(scope.clientContext);
+        HttpComponentsCall call = enclosing.orElseGet(() -> new HttpComponentsCall(calls));
+        Optional<OutgoingCall> opened = call.open(request);
         if (opened.isEmpty()) {
             return chain.proceed(request, scope);
         }
-        OutgoingCall call = opened.get();
-        OutgoingCall.REQUEST_HEADERS.forEach(request::removeHeaders);
-        request.setHeader(call.headerName(), call.headerReportingRedirects());
         ClassicHttpResponse response;
         try {
             response = chain.proceed(request, scope);
         } catch (IOException | HttpException | RuntimeException | Error e) {
-            call.onNoResponse(e.getClass().getSimpleName());
+            call.onNoResponse(opened.get(), request, e);
+            if (enclosing.isEmpty()) {
+                call.end();
+            }
             throw e;
         }
         try {
-            call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
-                    .map(NameValuePair::getValue)
-                    .toList());
+            call.onResponse(opened.get(), response);
             return response;
         } catch (RuntimeException e) {
             response.close();
             throw e;
         }
-    }
-
-    private static URI address(ClassicHttpRequest request) {
-        try {
-            return request.getUri();
-        } catch (URISyntaxException e) {
-            return CallTarget.parse(e.getInput());
-        }
-    }
-
-    private static @Nullable String existingHeader(ClassicHttpRequest request) {
-        Header header = request.getFirstHeader(TransactionHeader.NAME);
-        return header == null ? null : header.getValue();
     }
 }

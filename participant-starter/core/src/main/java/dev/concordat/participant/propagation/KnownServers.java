@@ -6,6 +6,9 @@ import dev.concordat.participant.internal.http.CallTarget;
 import java.net.URI;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +16,7 @@ import org.slf4j.LoggerFactory;
 final class KnownServers {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownServers.class);
+    private static final Pattern NUMBER = Pattern.compile("[0-9]");
 
     /** What the responses from one route or server have shown. */
     enum Kind {
@@ -23,11 +27,13 @@ final class KnownServers {
 
     private final ExpiringCache<String, Kind> kinds;
     private final ExpiringCache<String, Kind> routeKinds;
+    private final ExpiringCache<String, Boolean> verified;
     private final ExpiringCache<String, Boolean> warned;
 
     KnownServers(int maxSize, Duration ttl, LongSupplier nanoClock) {
         kinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
         routeKinds = new ExpiringCache<>(maxSize, ttl, nanoClock);
+        verified = new ExpiringCache<>(maxSize, ttl, nanoClock);
         warned = new ExpiringCache<>(maxSize, ttl, nanoClock);
     }
 
@@ -44,6 +50,19 @@ final class KnownServers {
     void recordParticipant(URI address) {
         kinds.put(key(address), Kind.PARTICIPANT);
         routeKinds.put(route(address), Kind.PARTICIPANT);
+    }
+
+    /** Returns whether votes of this operation have passed an intermediary, and no response has lacked them. */
+    boolean isVerified(URI address) {
+        return verified.get(operation(address)).orElse(false);
+    }
+
+    void recordVerified(URI address) {
+        verified.putIfAbsent(operation(address), true);
+    }
+
+    void recordUnverifiable(URI address) {
+        verified.put(operation(address), false);
     }
 
     void recordMissingBranchList(URI address) {
@@ -83,6 +102,15 @@ final class KnownServers {
         String path = CallTarget.of(address).path();
         int end = path.indexOf('/', 1);
         return key(address) + (end < 0 ? path : path.substring(0, end));
+    }
+
+    /** Returns the server and the path. A later segment with a digit is taken for an identifier. */
+    private static String operation(URI address) {
+        return route(address)
+                + Stream.of(CallTarget.of(address).path().split("/", -1))
+                        .skip(2)
+                        .map(segment -> NUMBER.matcher(segment).find() ? "/*" : "/" + segment)
+                        .collect(Collectors.joining());
     }
 
     private static String key(URI address) {

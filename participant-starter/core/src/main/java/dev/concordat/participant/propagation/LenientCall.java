@@ -4,10 +4,12 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.participant.propagation.KnownServers.Kind;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.PrepareMode;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -17,23 +19,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a gRPC or OkHttp call. The rules of {@link OutgoingCall} apply, except that a server on a listed host
- * need not participate: applications called such servers before these clients propagated.
+ * need not participate outside strict mode: applications called such servers before these clients propagated.
  *
  * @param onWrite why a call to a listed host is read-only, if it is
+ * @param checksRoute whether the request asks a participant to apply {@link UnverifiedRoute}
  */
 record LenientCall(
         OutgoingCalls calls,
-        BranchScope scope,
         OutgoingCall call,
         URI address,
-        @Nullable AbortCause onWrite) {
+        @Nullable AbortCause onWrite,
+        boolean checksRoute) implements Attempt {
 
     private static final int FIRST_ERROR = 400;
     private static final int UNAVAILABLE = 503;
     private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 504);
 
-    Map<String, String> headers() {
-        return Map.of(call.headerName(), call.headerReportingRedirects());
+    LenientCall(OutgoingCalls calls, OutgoingCall call, URI address, @Nullable AbortCause onWrite) {
+        this(
+                calls,
+                call,
+                address,
+                onWrite,
+                call.isEnlisted()
+                        && !calls.isStrict()
+                        && call.scope().saga().isEmpty()
+                        && !calls.servers().isVerified(address));
+    }
+
+    @Override
+    public BranchScope scope() {
+        return call.scope();
+    }
+
+    /** Returns the request headers; {@code local} is this end of the connection, if known. */
+    Map<String, String> headers(@Nullable SocketAddress local) {
+        return Map.of(
+                call.headerName(),
+                call.headerReportingRedirects() + (checksRoute ? UnverifiedRoute.parameter(local) : ""));
+    }
+
+    /** Aborts because a participant's replaced status has arrived without its votes, and returns the exception to throw. */
+    BranchRefusedException onVotesRemoved() {
+        abandon();
+        return OutgoingCalls.reject(
+                scope(),
+                "no-participant",
+                "a participant behind " + CallTarget.of(address) + " has written, but a proxy or facade removed its"
+                        + " votes. Forward the response's Concordat headers or trailers there, or add the starter");
     }
 
     /**
@@ -47,8 +80,7 @@ record LenientCall(
             String detail =
                     "the call to " + CallTarget.of(address) + " failed: " + onWrite.detail() + ". The server reported: "
                             + AbortHeader.parse(aborts.get(0)).cause();
-            scope.branches().setGlobalRollbackOnly(new AbortCause(onWrite.reason(), detail));
-            throw new BranchRefusedException(scope.transaction(), detail, null);
+            throw OutgoingCalls.reject(scope(), onWrite.reason(), detail);
         }
         if (call.isEnlisted() && aborts.isEmpty() && !calls.acceptsStubs()) {
             if (!fromParticipant && headers.apply(BranchesHeader.NAME).isEmpty()) {
@@ -56,6 +88,9 @@ record LenientCall(
                 return;
             }
             calls.servers().recordParticipant(address);
+            if (!headers.apply(UnverifiedRoute.HEADER).isEmpty()) {
+                calls.servers().recordVerified(address);
+            }
         }
         call.onResponse(status, name -> List.copyOf(headers.apply(name)));
     }
@@ -63,22 +98,32 @@ record LenientCall(
     private void onMissingBranchList(int status) {
         Kind kind = calls.servers().kindOf(address);
         // A conversation cannot leave out what a participant behind a proxy may have written.
-        boolean mayBeHeld = scope.prepareMode() == PrepareMode.ON_REQUEST;
+        boolean mayBeHeld = scope().prepareMode() == PrepareMode.ON_REQUEST;
         if (GATEWAY_ERRORS.contains(status) || (status == UNAVAILABLE && (kind == Kind.PARTICIPANT || mayBeHeld))) {
             onNoResponse("it was unavailable or timed out (" + status + ")");
-        } else if (status != UNAVAILABLE && scope.saga().isPresent()) {
+        } else if (status != UNAVAILABLE && scope().saga().isPresent()) {
             // The steps of a server with an older starter would never be cancelled.
             call.recordVotes(status, null);
         } else if (status == UNAVAILABLE || (status >= FIRST_ERROR && kind == Kind.PARTICIPANT)) {
             abandon();
+        } else if (calls.isStrict()) {
+            call.recordVotes(status, null);
+        } else if (status < FIRST_ERROR && !checksRoute) {
+            // A participant was not asked to fail, so it may have written.
+            calls.servers().recordUnverifiable(address);
+            call.recordVotes(status, null);
         } else {
+            if (status < FIRST_ERROR) {
+                calls.servers().recordUnverifiable(address);
+            }
             calls.servers().recordMissingBranchList(address);
             call.recordVotes(status, List.of(""));
         }
     }
 
     /** Records a lost call, unless the server is known not to participate. */
-    void onNoResponse(String problem) {
+    @Override
+    public void onNoResponse(String problem) {
         if (call.isEnlisted() && calls.servers().kindOf(address) == Kind.NOT_A_PARTICIPANT) {
             abandon();
         } else {
@@ -86,10 +131,8 @@ record LenientCall(
         }
     }
 
-    /** Lets the transaction commit without this attempt. Anything that it has prepared is rolled back. */
-    void abandon() {
-        if (call instanceof EnlistedCall enlisted) {
-            enlisted.abandon();
-        }
+    @Override
+    public void abandon() {
+        call.abandon();
     }
 }

@@ -2,9 +2,6 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.incoming.ParticipantMarker;
-import dev.concordat.protocol.ReadOnlyHeader;
-import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
@@ -14,19 +11,20 @@ import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
-import okhttp3.Request;
 import okhttp3.Response;
 
 /**
  * Propagates the global transaction through OkHttp. Client and builder beans get it automatically; for any other client,
- * use {@code propagation.addTo(builder).build()}. Each redirect, retry and authentication is a separate call. Thread-safe.
+ * use {@code propagation.addTo(builder).build()}. The callback of an enqueued call runs in its transaction. Thread-safe.
  */
 public final class OkHttpPropagation {
+
+    private static final int SWITCHING_PROTOCOLS = 101;
 
     private final OutgoingCalls calls;
 
     /** The context in which each call in flight was started; empty for one that started outside any transaction. */
-    private final Map<Call, Optional<CallOrigin>> origins = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<Call, Optional<OkHttpCall>> started = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Interceptor applicationInterceptor = this::runInContext;
     private final Interceptor networkInterceptor = this::exchange;
@@ -49,26 +47,35 @@ public final class OkHttpPropagation {
     }
 
     private void onStart(Call call) {
-        Optional<CallOrigin> origin = CallOrigin.current(calls);
-        if (origins.putIfAbsent(call, origin) == null) {
-            origin.ifPresent(found -> found.track(call.request().url().uri()));
+        OkHttpCallbacks.install(call);
+        Optional<OkHttpCall> current = current();
+        if (started.putIfAbsent(call, current) == null) {
+            current.ifPresent(found -> found.origin().track(call.request().url().uri()));
         }
     }
 
     /** Releases a call that never reached the interceptors. */
     private void onEnd(Call call) {
-        origins.getOrDefault(call, Optional.empty()).ifPresent(CallOrigin::release);
+        started.getOrDefault(call, Optional.empty())
+                .ifPresent(found -> found.origin().release());
     }
 
-    private Optional<CallOrigin> originOf(Call call) {
-        return origins.computeIfAbsent(call, unknown -> CallOrigin.current(calls));
+    private Optional<OkHttpCall> current() {
+        return CallOrigin.current(calls).map(origin -> new OkHttpCall(calls, origin));
     }
 
     private Response runInContext(Interceptor.Chain chain) throws IOException {
-        boolean onCallingThread = BranchScope.current().isPresent();
-        Optional<BranchScope.Binding> binding = originOf(chain.call()).map(CallOrigin::bind);
+        Optional<OkHttpCallbacks.Task> task = OkHttpCallbacks.claim();
+        boolean onCallingThread = task.isEmpty() && BranchScope.current().isPresent();
+        boolean seenAtStart = started.containsKey(chain.call());
+        Optional<OkHttpCall> call = started.computeIfAbsent(chain.call(), unknown -> current());
+        BranchScope.Binding binding = call.map(found -> found.origin().bind())
+                .orElseGet(() -> seenAtStart && task.isPresent() ? BranchScope.bindNone() : () -> {});
+        boolean keepBound = task.isPresent();
         try {
-            return chain.proceed(chain.request());
+            Response response = call.isPresent() ? call.get().run(chain) : chain.proceed(chain.request());
+            keepBound &= call.isEmpty() || !isEndless(response);
+            return response;
         } catch (BranchRefusedException e) {
             if (onCallingThread) {
                 throw e;
@@ -76,41 +83,23 @@ public final class OkHttpPropagation {
             // Any other exception would end the dispatcher's thread.
             throw new IOException(e.getMessage(), e);
         } finally {
-            origins.remove(chain.call());
-            binding.ifPresent(BranchScope.Binding::close);
+            started.remove(chain.call());
+            if (keepBound) {
+                task.orElseThrow().closeAtEnd(binding);
+            } else {
+                binding.close();
+            }
         }
     }
 
+    /** The callback of a WebSocket or an event stream reads it to its end, for which the decision must not wait. */
+    private static boolean isEndless(Response response) {
+        return response.code() == SWITCHING_PROTOCOLS
+                || String.valueOf(response.header("Content-Type")).startsWith("text/event-stream");
+    }
+
     private Response exchange(Interceptor.Chain chain) throws IOException {
-        Request request = chain.request();
-        Optional<LenientCall> opened = originOf(chain.call())
-                .flatMap(origin -> origin.open(
-                        request.url().uri(),
-                        request.header(TransactionHeader.NAME),
-                        request.header(ReadOnlyHeader.NAME)));
-        if (opened.isEmpty()) {
-            return chain.proceed(request);
-        }
-        LenientCall call = opened.get();
-        Request.Builder sent = request.newBuilder();
-        OutgoingCall.REQUEST_HEADERS.forEach(sent::removeHeader);
-        call.headers().forEach(sent::header);
-        Response response;
-        try {
-            response = chain.proceed(sent.build());
-        } catch (IOException | RuntimeException | Error e) {
-            call.onNoResponse(e.getClass().getSimpleName());
-            throw e;
-        }
-        try {
-            call.onResponse(
-                    response.code(),
-                    ParticipantMarker.isIn(response.headers(ParticipantMarker.NAME)),
-                    response::headers);
-            return response;
-        } catch (RuntimeException e) {
-            response.close();
-            throw e;
-        }
+        Optional<OkHttpCall> call = started.computeIfAbsent(chain.call(), unknown -> current());
+        return call.isPresent() ? call.get().exchange(chain) : chain.proceed(chain.request());
     }
 }

@@ -1,11 +1,14 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One HTTP exchange during a global transaction. A client adapter replaces all {@link #REQUEST_HEADERS} with the header
  * of the call, sends the request, and then calls {@link #onResponse} or {@link #onNoResponse}.
  */
-sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall, SnapshotCall {
+sealed interface OutgoingCall extends Attempt permits EnlistedCall, ReadOnlyCall, SnapshotCall {
 
     /** The headers that a call may set. Values that were copied from another request must not be sent. */
     List<String> REQUEST_HEADERS = List.of(TransactionHeader.NAME, ReadOnlyHeader.NAME);
@@ -21,6 +24,16 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall, SnapshotCall {
     /** Whether the name is one of {@link #REQUEST_HEADERS}, ignoring case. */
     static boolean isRequestHeader(String name) {
         return REQUEST_HEADERS.stream().anyMatch(name::equalsIgnoreCase);
+    }
+
+    /**
+     * Returns the request headers that keep HTTP caches from serving or storing a response. A snapshot, and the uncommitted
+     * writes of a conversation, are in no cache.
+     */
+    static Map<String, String> cacheHeaders(BranchScope scope, String method) {
+        boolean bypass =
+                scope.snapshot().isPresent() || (scope.prepareMode() == PrepareMode.ON_REQUEST && method.equals("GET"));
+        return bypass ? Map.of("Cache-Control", "no-cache, no-store", "Pragma", "no-cache") : Map.of();
     }
 
     /** Whether the call has a branch, so that its response carries votes. */
@@ -65,6 +78,11 @@ sealed interface OutgoingCall permits EnlistedCall, ReadOnlyCall, SnapshotCall {
     /** Marks the transaction rollback-only at the callee's request, and returns the exception to throw. */
     BranchRefusedException onAbort(AbortHeader abort);
 
-    /** Records that no readable response arrived. */
-    void onNoResponse(String problem);
+    /** Whether a successful response has reported work that a commit would keep. */
+    default boolean hasWork() {
+        return false;
+    }
+
+    /** Records that the application receives a failure although the response may have been a success. */
+    default void onDiscarded(String problem) {}
 }

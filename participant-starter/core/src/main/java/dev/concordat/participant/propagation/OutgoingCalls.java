@@ -1,39 +1,48 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CommonPoolTasks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
 
 /**
  * Assigns a branch to each outgoing call of a global transaction, for all kinds of clients. An adapter for a
  * client opens a call, sends its header and reports the result. Thread-safe.
  */
-public final class OutgoingCalls {
+public final class OutgoingCalls implements EnvironmentAware {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingCalls.class);
     private static final int MAX_CACHED = 1_000;
     private static final Duration CACHE_TTL = Duration.ofDays(1);
+
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     private final HostRules hosts;
     private final boolean acceptsStubs;
     private final ExpiringCache<String, ParticipantName> participants;
     private final ExpiringCache<String, Boolean> warned;
     private final KnownServers servers;
+    private volatile StrictMode strictMode = StrictMode.OFF;
 
     /** Creates an instance that propagates to these hosts. */
     public OutgoingCalls(PropagationHosts hosts) {
@@ -65,6 +74,16 @@ public final class OutgoingCalls {
                             + " ranges and other wildcards are not supported, entry={}",
                     entry);
         }
+    }
+
+    /** Applies {@code concordat.strict}. Spring calls this for a bean. */
+    @Override
+    public void setEnvironment(Environment environment) {
+        strictMode = StrictMode.of(environment);
+    }
+
+    boolean isStrict() {
+        return strictMode.strict();
     }
 
     /**
@@ -101,6 +120,27 @@ public final class OutgoingCalls {
             return Optional.of(enlist(scope, address));
         }
         return withoutBranch(scope, callTarget, mode);
+    }
+
+    /** Like {@link #open(BranchScope, URI, String)}. Strict mode rejects a request that may write at an unlisted host. */
+    Optional<OutgoingCall> open(
+            @Nullable BranchScope scope, String method, URI address, @Nullable String existingHeader) {
+        Optional<OutgoingCall> opened = open(scope, address, existingHeader);
+        if (isStrict() && opened.isPresent() && !SAFE_METHODS.contains(method) && isUnlisted(address)) {
+            throw reject(
+                    opened.get().scope(),
+                    AbortHeader.UNLISTED_HOST,
+                    CallTarget.of(address) + " is not called, because the request may write and concordat.strict is"
+                            + " set. Add its host to concordat.propagation.hosts, or give up atomicity for it with"
+                            + " concordat.propagation.excluded-hosts");
+        }
+        return opened;
+    }
+
+    /** Marks the whole transaction rollback-only, and returns the exception to throw. */
+    static BranchRefusedException reject(BranchScope scope, String reason, String detail) {
+        scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
+        return new BranchRefusedException(scope.transaction(), detail, null);
     }
 
     /** A thread without the transaction context cannot enlist a call, but may make those that need no branch. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
@@ -9,10 +10,16 @@ import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +49,7 @@ public final class PropagatingHttpClient extends HttpClient {
         }
         OutgoingCall call = opened.get();
         try {
-            HttpResponse<T> response = delegate.send(withHeader(request, call), handler);
+            HttpResponse<T> response = delegate.send(withHeader(request, call), WatchedBody.of(handler, call));
             recordResponse(call, response);
             return response;
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
@@ -67,27 +74,33 @@ public final class PropagatingHttpClient extends HttpClient {
         }
         OutgoingCall call = opened.get();
         // Canceling the dependent future does not cancel the exchange, so the response is still recorded.
-        return delegate.sendAsync(withHeader(request, call), handler, pushes).whenComplete((response, thrown) -> {
-            if (response != null) {
-                recordResponse(call, response);
-            } else {
-                call.onNoResponse(
-                        thrown == null ? "no response" : thrown.getClass().getSimpleName());
-            }
-        });
+        return delegate.sendAsync(withHeader(request, call), WatchedBody.of(handler, call), pushes)
+                .whenComplete((response, thrown) -> {
+                    if (response != null) {
+                        recordResponse(call, response);
+                    } else {
+                        call.onNoResponse(
+                                thrown == null
+                                        ? "no response"
+                                        : thrown.getClass().getSimpleName());
+                    }
+                });
     }
 
     private Optional<OutgoingCall> open(HttpRequest request) {
         return calls.open(
+                BranchScope.current().orElse(null),
+                request.method(),
                 request.uri(),
                 request.headers().firstValue(TransactionHeader.NAME).orElse(null));
     }
 
     private HttpRequest withHeader(HttpRequest request, OutgoingCall call) {
         String header = delegate.followRedirects() == Redirect.NEVER ? call.headerReportingRedirects() : call.header();
-        return HttpRequest.newBuilder(request, (name, value) -> !OutgoingCall.isRequestHeader(name))
-                .setHeader(call.headerName(), header)
-                .build();
+        HttpRequest.Builder sent = HttpRequest.newBuilder(request, (name, value) -> !OutgoingCall.isRequestHeader(name))
+                .setHeader(call.headerName(), header);
+        OutgoingCall.cacheHeaders(call.scope(), request.method()).forEach(sent::setHeader);
+        return sent.build();
     }
 
     private static void recordResponse(OutgoingCall call, HttpResponse<?> response) {
@@ -108,6 +121,70 @@ public final class PropagatingHttpClient extends HttpClient {
                 thrown.addSuppressed(e);
             }
         }
+    }
+
+    /** Reports the failure of a body that is read after the response was returned. */
+    private static final class WatchedBody<T> implements HttpResponse.BodySubscriber<T>, Flow.Subscription {
+
+        private final HttpResponse.BodySubscriber<T> delegate;
+        private final OutgoingCall call;
+        private volatile Flow.@Nullable Subscription subscription;
+        private volatile boolean closed;
+
+        private WatchedBody(HttpResponse.BodySubscriber<T> delegate, OutgoingCall call) {
+            this.delegate = delegate;
+            this.call = call;
+        }
+
+        static <T> HttpResponse.BodyHandler<T> of(HttpResponse.BodyHandler<T> handler, OutgoingCall call) {
+            return call.isEnlisted() ? info -> new WatchedBody<>(handler.apply(info), call) : handler;
+        }
+
+        @Override
+        public CompletionStage<T> getBody() {
+            return delegate.getBody();
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription source) {
+            subscription = source;
+            delegate.onSubscribe(this);
+        }
+
+        @Override
+        public void request(long count) {
+            Objects.requireNonNull(subscription).request(count);
+        }
+
+        @Override
+        public void cancel() {
+            closed = true;
+            Objects.requireNonNull(subscription).cancel();
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {
+            delegate.onNext(buffers);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            if (!closed) {
+                call.onNoResponse(failure.getClass().getSimpleName());
+                call.onDiscarded(failure.getClass().getSimpleName());
+            }
+            delegate.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            delegate.onComplete();
+        }
+    }
+
+    @Override
+    public WebSocket.Builder newWebSocketBuilder() {
+        return delegate.newWebSocketBuilder();
     }
 
     @Override

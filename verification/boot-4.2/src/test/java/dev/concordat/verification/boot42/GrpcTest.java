@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -129,6 +130,9 @@ class GrpcTest {
     @Autowired
     private Stock stock;
 
+    @Autowired
+    private Checkout checkout;
+
     private ManagedChannel channel;
 
     private static Map<String, Object> settings(int port) {
@@ -166,6 +170,7 @@ class GrpcTest {
                 .update();
         stock.attempts.set(0);
         stock.stalled.drainPermits();
+        checkout.progress.drainPermits();
         channel = channelTo(PORT);
     }
 
@@ -201,6 +206,52 @@ class GrpcTest {
             call(channel, "kept");
         });
         assertThat(items()).containsExactly("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "async", "caught"})
+    void aHandlerThatBeginsATransactionRespondsAfterItsCommit(String item) {
+        concordat.abortNextCommit();
+        assertFails(() -> buy(item));
+        assertThat(items()).isEmpty();
+
+        assertThat(buy(item)).isEqualTo("bought");
+        assertThat(items()).containsExactly(item);
+    }
+
+    @Test
+    void aStreamWithholdsTheMessagesOfItsHandlersTransaction() {
+        concordat.abortNextCommit();
+        assertFails(
+                ClientCalls.blockingServerStreamingCall(channel, Checkout.TRACK, CallOptions.DEFAULT, "plain")::next);
+
+        assertThat(ClientCalls.blockingServerStreamingCall(channel, Checkout.TRACK, CallOptions.DEFAULT, "plain"))
+                .toIterable()
+                .containsExactly("bought");
+    }
+
+    @Test
+    void aHandlersErrorStatusAbortsItsTransaction() throws InterruptedException {
+        assertThatThrownBy(() -> buy("error")).hasMessageContaining("NOT_FOUND");
+
+        checkout.progress.acquire(2);
+        assertThat(items()).isEmpty();
+    }
+
+    @Test
+    void aCanceledCallAbortsItsHandlersTransaction() throws InterruptedException {
+        Future<String> response =
+                ClientCalls.futureUnaryCall(channel.newCall(Checkout.BUY, CallOptions.DEFAULT), "canceled");
+        checkout.progress.acquire();
+
+        response.cancel(true);
+
+        checkout.progress.acquire();
+        assertThat(items()).isEmpty();
+    }
+
+    private String buy(String item) {
+        return ClientCalls.blockingUnaryCall(channel, Checkout.BUY, CallOptions.DEFAULT, item);
     }
 
     @Test
@@ -620,7 +671,7 @@ class GrpcTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration(
             exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class})
-    @Import(Stock.class)
+    @Import({Stock.class, Checkout.class})
     static class Application {
 
         @Bean

@@ -22,7 +22,7 @@ public final class PropagatingRestClientCustomizer implements RestClientCustomiz
 
     @Override
     public void customize(RestClient.Builder builder) {
-        builder.requestInterceptors(chain -> RestClients.insert(chain, interceptor));
+        RestClients.customize(builder, interceptor);
     }
 
     @Override

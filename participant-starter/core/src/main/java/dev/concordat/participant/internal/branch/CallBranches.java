@@ -128,6 +128,28 @@ public final class CallBranches {
         }
     }
 
+    /**
+     * Records that a call failed for the application after {@link #recordResponse}. It counts as lost, because the application
+     * may or may not rely on its work. A commit that tolerates this leaves its branches out, which is impossible for held ones and saga steps.
+     */
+    public void recordDiscarded(BranchesHeader header, String detail) {
+        synchronized (registry) {
+            if (lifecycle.isSealed()) {
+                return;
+            }
+            for (Entry entry : header.branches()) {
+                if (entry.vote() == Vote.PREPARED) {
+                    branches.put(entry.branch(), new LeftOut(entry.participant()));
+                }
+            }
+            if (!toleratesLostCalls
+                    || header.branches().stream()
+                            .anyMatch(entry -> entry.vote() == null || StepIds.isStep(entry.branch()))) {
+                causes.add("lost-call", detail);
+            }
+        }
+    }
+
     private void recordLocks(BranchesHeader header) {
         for (BranchesHeader.Entry entry : header.branches()) {
             if (entry.isLocked()) {

@@ -40,6 +40,7 @@ public final class BranchScope {
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
     private final OpenTasks tasks;
     private final JoinedTimeouts joinedTimeouts;
+    private final ScopeCompletion completion = new ScopeCompletion();
     private final ScopeLocks locks = new ScopeLocks(this);
     private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
     private volatile @Nullable OnePhaseCommit onePhase;
@@ -223,6 +224,11 @@ public final class BranchScope {
     /** Returns this scope's enlistments in held local transactions. */
     public HeldEnlistments enlistments() {
         return enlistments;
+    }
+
+    /** Returns the signal of this scope's end. */
+    public ScopeCompletion completion() {
+        return completion;
     }
 
     /** Returns this scope's transaction locks. */

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.RefusalLog;
 import dev.concordat.participant.internal.incoming.RefusalResponse;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.SnapshotHeader;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -171,6 +172,9 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
             if (status.isOk() == last.status().isOk()) {
                 withheld.forEach(Runnable::run);
             }
+            if (status.isOk() && fields.containsKey(UnverifiedRoute.HEADER)) {
+                status = GrpcMapping.UNVERIFIED;
+            }
         } catch (RuntimeException e) {
             LOG.warn(
                     "Could not send a gRPC response, method={}",
@@ -181,7 +185,8 @@ public final class BranchServerCall<Q, R> extends SimpleForwardingServerCall<Q, 
                     .withCause(e);
         }
         GrpcMapping.replace(last.trailers(), fields);
-        super.close(status, last.trailers());
+        // A stream without messages has no headers to carry the marker.
+        super.close(status, singleResponse ? last.trailers() : GrpcMapping.withMarker(last.trailers()));
     }
 
     private Optional<Problem> problem(Status status) {

@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.grpc;
 
 import dev.concordat.participant.internal.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,12 @@ public final class GrpcMapping {
 
     /** The problem of a call that reached another instance than the one that holds its conversation or snapshot. */
     public static final String HELD_ELSEWHERE = "held-elsewhere";
+
+    /** The trailer in which an instance that returns {@link #HELD_ELSEWHERE} names itself. */
+    public static final String INSTANCE = "concordat-instance";
+
+    /** Replaces {@code OK} on an {@link UnverifiedRoute}. */
+    public static final Status UNVERIFIED = Status.FAILED_PRECONDITION.withDescription(UnverifiedRoute.DESCRIPTION);
 
     /** Explains why a streaming call is rejected. */
     public static final String STREAMS_ARE_READ_ONLY = "streaming gRPC calls are read-only during a global transaction."
@@ -70,6 +78,16 @@ public final class GrpcMapping {
 
     private static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /** Returns whether this is {@link #UNVERIFIED}, or an intermediary's error that quotes it. */
+    public static boolean isUnverified(Status status) {
+        return !status.isOk() && String.valueOf(status.getDescription()).contains(UnverifiedRoute.DESCRIPTION);
+    }
+
+    /** Returns an HTTP method that is as safe as this one. */
+    public static String httpMethod(MethodDescriptor<?, ?> method) {
+        return method.isSafe() ? "GET" : "POST";
     }
 
     /** Returns an HTTP status code with the same consequences for the transaction. */

@@ -36,6 +36,7 @@ public final class IncomingCall {
     private final Withdrawal withdrawal;
     private final boolean redirectsReported;
     private final boolean compactAccepted;
+    private volatile boolean routeUnverified;
     private boolean async;
     private boolean contextPropagated;
     private @Nullable BranchesHeader computedHeader;
@@ -65,7 +66,19 @@ public final class IncomingCall {
         if (!scope.isReadOnly()) {
             fields.put(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
         }
+        if (routeUnverified && !failed && status < MIN_ERROR_STATUS && hasWork(branches)) {
+            fields.put(UnverifiedRoute.HEADER, Integer.toString(status));
+        }
         return fields;
+    }
+
+    /** Records that the response may lose its headers, so that its status must be replaced if it has {@link UnverifiedRoute#HEADER}. */
+    public void markRouteUnverified() {
+        routeUnverified = true;
+    }
+
+    private static boolean hasWork(BranchesHeader header) {
+        return header.branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY);
     }
 
     /** Returns the value of {@link AbortHeader#NAME} if the call aborts the whole transaction. */
@@ -111,8 +124,7 @@ public final class IncomingCall {
         refuseUntrackedAsyncWork();
         return computedHeader == null
                 && (scope.branches().rollbackCause().isPresent()
-                        || scope.branches().sealAndReport().branches().stream()
-                                .anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
+                        || hasWork(scope.branches().sealAndReport()));
     }
 
     /**

@@ -185,7 +185,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         scope.locks().setProvider(locks);
         onePhase.onBegin(scope, options);
         try {
-            return run(scope, options, callback);
+            return scope.completion().run(() -> run(scope, options, callback));
         } catch (Throwable thrown) {
             Deadlocks.throwIfVictim(scope, thrown);
             throw thrown;

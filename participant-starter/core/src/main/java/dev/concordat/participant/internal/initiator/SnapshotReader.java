@@ -92,7 +92,7 @@ public final class SnapshotReader {
             CutView cut = cuts.take(request(options));
             try {
                 BranchScope scope = BranchScope.ofSnapshot(SnapshotHeader.of(cut), System::nanoTime);
-                T result = run(scope, callback);
+                T result = scope.completion().run(() -> run(scope, callback));
                 warnIfUnused(scope, options);
 
                 outcome = "success";

@@ -38,7 +38,7 @@ public final class RestClientBeanPostProcessor
             RestClients.instrument(template, interceptor.get());
             remember(template);
         } else if (bean instanceof RestClient.Builder builder) {
-            builder.requestInterceptors(chain -> RestClients.insert(chain, interceptor.get()));
+            RestClients.customize(builder, interceptor.get());
         } else if (bean instanceof RestClient client && isSpringImplementation(client)) {
             return RestClients.instrument(client, interceptor.get());
         }

@@ -1,7 +1,10 @@
 package dev.concordat.participant.internal.propagation;
 
+import dev.concordat.participant.internal.http.CallFailures;
+import dev.concordat.participant.internal.http.Fields;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -27,7 +30,23 @@ public final class RestClients {
         instrument(template, interceptor);
     }
 
+    /** Adds the interceptor to a builder, and returns whether the builder changed. */
+    public static boolean customize(RestClient.Builder builder, BranchPropagationInterceptor interceptor) {
+        boolean[] changed = new boolean[1];
+        builder.requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
+        // The builder has no getter.
+        if (Fields.read(builder, "observationRegistry") instanceof ObservationRegistry registry) {
+            builder.observationRegistry(CallFailures.addTo(registry));
+            changed[0] |= registry.equals(ObservationRegistry.NOOP);
+        }
+        return changed[0];
+    }
+
     public static void instrument(RestTemplate template, BranchPropagationInterceptor interceptor) {
+        ObservationRegistry registry = template.getObservationRegistry();
+        if (registry != null) {
+            template.setObservationRegistry(CallFailures.addTo(registry));
+        }
         List<ClientHttpRequestInterceptor> chain = new ArrayList<>(template.getInterceptors());
         if (insert(chain, interceptor)) {
             template.setInterceptors(chain);
@@ -35,10 +54,8 @@ public final class RestClients {
     }
 
     public static RestClient instrument(RestClient client, BranchPropagationInterceptor interceptor) {
-        boolean[] changed = new boolean[1];
-        RestClient.Builder builder =
-                client.mutate().requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
-        return changed[0] ? builder.build() : client;
+        RestClient.Builder builder = client.mutate();
+        return customize(builder, interceptor) ? builder.build() : client;
     }
 
     /**
@@ -48,7 +65,7 @@ public final class RestClients {
      *
      * @return whether the chain changed
      */
-    public static boolean insert(List<ClientHttpRequestInterceptor> chain, BranchPropagationInterceptor interceptor) {
+    private static boolean insert(List<ClientHttpRequestInterceptor> chain, BranchPropagationInterceptor interceptor) {
         int balancer = LoadBalancers.indexIn(chain);
         if (chain.contains(SERVICE_URL_RECORDER) || hasInterceptor(chain.subList(0, balancer))) {
             return false;

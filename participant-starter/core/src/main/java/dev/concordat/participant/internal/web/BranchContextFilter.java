@@ -5,12 +5,15 @@ import dev.concordat.participant.internal.incoming.CallRejectedException;
 import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -92,7 +95,14 @@ public final class BranchContextFilter extends OncePerRequestFilter {
                 return openReadOnly(request, response);
             }
             TransactionHeader header = IncomingCalls.parse(value);
-            return forwarder.forwardOrReject(request, response, header) ? null : calls.open(header);
+            if (forwarder.forwardOrReject(request, response, header)) {
+                return null;
+            }
+            IncomingCall call = calls.open(header);
+            if (isOnUnverifiedRoute(request)) {
+                call.markRouteUnverified();
+            }
+            return call;
         } catch (CallRejectedException e) {
             if (e.hasBranchList()) {
                 response.setHeader(BranchesHeader.NAME, "");
@@ -100,6 +110,17 @@ public final class BranchContextFilter extends OncePerRequestFilter {
             Problems.send(response, e.problem());
             return null;
         }
+    }
+
+    /** Uses the container's request, because a wrapper may report the address of a proxy's client. */
+    static boolean isOnUnverifiedRoute(HttpServletRequest request) {
+        ServletRequest original = request;
+        while (original instanceof ServletRequestWrapper wrapper) {
+            original = wrapper.getRequest();
+        }
+        return UnverifiedRoute.isIndirect(
+                String.valueOf(request.getHeader(TransactionHeader.NAME)),
+                UnverifiedRoute.parameter(original.getRemoteAddr(), original.getRemotePort()));
     }
 
     /**

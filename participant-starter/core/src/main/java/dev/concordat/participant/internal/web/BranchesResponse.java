@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.IncomingCall;
 import dev.concordat.participant.internal.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
@@ -82,7 +83,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
      */
     private void copyContentLength() {
         String length = getHeader(HttpHeaders.CONTENT_LENGTH);
-        if (length != null && buffer.getContentSize() == 0) {
+        if (length != null && buffer.getContentSize() == 0 && getStatus() != UnverifiedRoute.STATUS) {
             getResponse().setContentLengthLong(Long.parseLong(length));
         }
     }
@@ -93,6 +94,9 @@ final class BranchesResponse extends HttpServletResponseWrapper {
             return;
         }
         fields.forEach(this::setHeader);
+        if (fields.containsKey(UnverifiedRoute.HEADER)) {
+            setStatus(UnverifiedRoute.STATUS);
+        }
         if (!ParticipantMarker.isIn(getHeaders(ParticipantMarker.NAME))) {
             addHeader(ParticipantMarker.NAME, ParticipantMarker.VALUE);
         }
@@ -160,8 +164,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     @Override
     public void sendRedirect(String location) throws IOException {
-        if (!replaceIfRefused(SC_FOUND)) {
-            writeHeader(false, SC_FOUND, null);
+        if (prepareRedirect(location, SC_FOUND)) {
             resetBuffer();
             // Call this overload: outer wrappers, such as that of Spring's forwarded header filter, override only this
             // one.
@@ -181,9 +184,21 @@ final class BranchesResponse extends HttpServletResponseWrapper {
 
     @Override
     public void sendRedirect(String location, int status, boolean clearBuffer) throws IOException {
-        if (!replaceIfRefused(status)) {
-            writeHeader(false, status, null);
+        if (prepareRedirect(location, status)) {
             super.sendRedirect(location, status, clearBuffer);
         }
+    }
+
+    /** Writes the headers, and returns whether the container may send the redirect with its status. */
+    private boolean prepareRedirect(String location, int status) throws IOException {
+        if (replaceIfRefused(status)) {
+            return false;
+        }
+        writeHeader(false, status, null);
+        if (getStatus() != UnverifiedRoute.STATUS) {
+            return true;
+        }
+        setHeader(HttpHeaders.LOCATION, location);
+        return false;
     }
 }

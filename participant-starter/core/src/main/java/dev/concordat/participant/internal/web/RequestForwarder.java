@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.web;
 import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.HolderLocator.Holder;
 import dev.concordat.participant.internal.incoming.Problem;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -98,7 +99,8 @@ final class RequestForwarder {
         } else {
             Context context = new Context(
                     TransactionHeader.NAME,
-                    header.passedOn(instance, header.timeLeft()).format(),
+                    header.passedOn(instance, header.timeLeft()).format()
+                            + (BranchContextFilter.isOnUnverifiedRoute(request) ? UnverifiedRoute.INDIRECT : ""),
                     header.timeLeft());
             forward(request, response, context, holder.get(), base);
         }

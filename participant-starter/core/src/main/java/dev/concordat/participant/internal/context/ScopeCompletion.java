@@ -1,0 +1,35 @@
+package dev.concordat.participant.internal.context;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Signals the end of a transaction or consistent read that this service has begun. Thread-safe. */
+public final class ScopeCompletion {
+
+    private volatile @Nullable CompletableFuture<Boolean> outcome;
+
+    /** The work of a scope together with its commit. */
+    public interface Work<T extends @Nullable Object, E extends Throwable> {
+        T run() throws E;
+    }
+
+    /** Runs the initiator's work, and completes the outcome as the initiator's caller sees it. */
+    public <T extends @Nullable Object, E extends Throwable> T run(Work<T, E> work) throws E {
+        CompletableFuture<Boolean> pending = new CompletableFuture<>();
+        outcome = pending;
+        try {
+            T result = work.run();
+            pending.complete(true);
+            return result;
+        } catch (Throwable thrown) {
+            pending.completeExceptionally(thrown);
+            throw thrown;
+        }
+    }
+
+    /** Returns the outcome; empty in the scope of an incoming call. */
+    public Optional<CompletableFuture<Boolean>> outcome() {
+        return Optional.ofNullable(outcome);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.concordat.participant.internal.http;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.observation.ClientRequestObservationContext;
+
+/**
+ * Reports the failures of {@code RestClient} and {@code RestTemplate} calls that no interceptor can see, such as a body that
+ * cannot be converted. A call's observation is the only hook that spans all of it. Thread-safe.
+ */
+public final class CallFailures implements ObservationHandler<ClientRequestObservationContext> {
+
+    /** The request attribute that holds a call's {@link Listener}. */
+    public static final String ATTRIBUTE = CallFailures.class.getName();
+
+    /** A registry does not reveal its handlers, and many clients share one. */
+    private static final Set<ObservationRegistry> OBSERVED =
+            Collections.newSetFromMap(Collections.synchronizedMap(new WeakHashMap<>()));
+
+    /** Receives the result of one call. */
+    public interface Listener {
+
+        /** Records that the application receives an exception. */
+        void onFailure(Throwable failure);
+
+        /** Records the status that the application receives. */
+        void onStatus(int status);
+    }
+
+    private CallFailures() {}
+
+    /** Adds the handler to a client's registry and returns it. For a client without one, returns a new registry. */
+    public static ObservationRegistry addTo(ObservationRegistry registry) {
+        if (!registry.equals(ObservationRegistry.NOOP)) {
+            if (OBSERVED.add(registry)) {
+                registry.observationConfig().observationHandler(new CallFailures());
+            }
+            return registry;
+        }
+        ObservationRegistry own = ObservationRegistry.create();
+        own.observationConfig()
+                .observationPredicate((name, context) -> BranchScope.current().isPresent());
+        return addTo(own);
+    }
+
+    @Override
+    public boolean supportsContext(Observation.Context context) {
+        return context instanceof ClientRequestObservationContext;
+    }
+
+    @Override
+    public void onStop(ClientRequestObservationContext context) {
+        ClientHttpRequest request = context.getCarrier();
+        if (request == null || !(request.getAttributes().get(ATTRIBUTE) instanceof Listener listener)) {
+            return;
+        }
+        Throwable failure = context.getError();
+        ClientHttpResponse response = context.getResponse();
+        try {
+            if (failure != null) {
+                listener.onFailure(failure);
+            } else if (response != null) {
+                listener.onStatus(response.getStatusCode().value());
+            }
+        } catch (IOException e) {
+            listener.onFailure(e);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.context.BranchScope;
+
+/** One request on the wire. A client may send several for one call of the application. */
+interface Attempt {
+
+    BranchScope scope();
+
+    /** Records that no readable response arrived. */
+    void onNoResponse(String problem);
+
+    /** Lets the transaction commit without this attempt. Anything that it has prepared is rolled back. */
+    default void abandon() {}
+}

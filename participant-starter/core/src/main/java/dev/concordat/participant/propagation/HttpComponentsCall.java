@@ -1,0 +1,90 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.protocol.TransactionHeader;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.Optional;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.NameValuePair;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.jspecify.annotations.Nullable;
+
+/** One call of an Apache client, classic or asynchronous. It is kept in the call's context while the client executes it. */
+final class HttpComponentsCall {
+
+    private static final String ATTRIBUTE = HttpComponentsCall.class.getName();
+
+    private final OutgoingCalls calls;
+    private final @Nullable BranchScope scope = BranchScope.current().orElse(null);
+    private final ApplicationCall whole = new ApplicationCall();
+    private final Retries<OutgoingCall> retries = new Retries<>();
+
+    HttpComponentsCall(OutgoingCalls calls) {
+        this.calls = calls;
+    }
+
+    static Optional<HttpComponentsCall> in(@Nullable HttpContext context) {
+        return context != null && context.getAttribute(ATTRIBUTE) instanceof HttpComponentsCall call
+                ? Optional.of(call)
+                : Optional.empty();
+    }
+
+    ApplicationCall whole() {
+        return whole;
+    }
+
+    void begin(HttpContext context) {
+        context.setAttribute(ATTRIBUTE, this);
+    }
+
+    /** Call this directly above the client's cache, because a retry or redirect starts from the application's request. */
+    void bypassCache(HttpRequest request) {
+        if (scope != null && !calls.isExcluded(address(request))) {
+            OutgoingCall.cacheHeaders(scope, request.getMethod()).forEach(request::setHeader);
+        }
+    }
+
+    /** Records that the client makes no more attempts. */
+    void end() {
+        retries.end();
+    }
+
+    /** Opens one exchange, and sets its header. */
+    Optional<OutgoingCall> open(HttpRequest request) {
+        Header existing = request.getFirstHeader(TransactionHeader.NAME);
+        URI address = address(request);
+        Optional<OutgoingCall> opened = retries.next(
+                address,
+                () -> calls.open(scope, request.getMethod(), address, existing == null ? null : existing.getValue()));
+        opened.ifPresent(call -> {
+            whole.add(call);
+            OutgoingCall.REQUEST_HEADERS.forEach(request::removeHeaders);
+            request.setHeader(call.headerName(), call.headerReportingRedirects());
+        });
+        return opened;
+    }
+
+    void onResponse(OutgoingCall call, HttpResponse response) {
+        retries.onResponse(response.getCode());
+        call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
+                .map(NameValuePair::getValue)
+                .toList());
+    }
+
+    void onNoResponse(OutgoingCall call, HttpRequest request, Throwable failure) {
+        retries.onNoResponse(call, address(request), failure);
+    }
+
+    private static URI address(HttpRequest request) {
+        try {
+            return request.getUri();
+        } catch (URISyntaxException e) {
+            return CallTarget.parse(e.getInput());
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.participant.internal.incoming.ParticipantMarker;
+import dev.concordat.participant.internal.incoming.UnverifiedRoute;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.TransactionHeader;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+import okhttp3.Connection;
+import okhttp3.Interceptor;
+import okhttp3.Request;
+import okhttp3.Response;
+import okhttp3.ResponseBody;
+import okio.Buffer;
+import okio.ForwardingSource;
+import okio.Okio;
+
+/** One OkHttp call during a global transaction. Each of its redirects, retries and authentications has its own branch. */
+final class OkHttpCall {
+
+    private final OutgoingCalls calls;
+    private final CallOrigin origin;
+    private final ApplicationCall whole = new ApplicationCall();
+    private final Retries<LenientCall> retries = new Retries<>();
+
+    OkHttpCall(OutgoingCalls calls, CallOrigin origin) {
+        this.calls = calls;
+        this.origin = origin;
+    }
+
+    CallOrigin origin() {
+        return origin;
+    }
+
+    /** Runs the call above the application's interceptors and the cache. */
+    Response run(Interceptor.Chain chain) throws IOException {
+        Request request = chain.request();
+        boolean excluded = calls.isExcluded(request.url().uri());
+        Request.Builder sent = request.newBuilder();
+        if (!excluded) {
+            OutgoingCall.cacheHeaders(origin.scope(), request.method()).forEach(sent::header);
+        }
+        Response response;
+        try {
+            response = whole.watch(() -> chain.proceed(sent.build()));
+        } finally {
+            retries.end();
+        }
+        if (!excluded && origin.scope().snapshot().isPresent() && response.cacheResponse() != null) {
+            response.close();
+            throw SnapshotGuard.reject(
+                    origin.scope(),
+                    CallTarget.of(request.url().uri()) + " was served from OkHttp's cache. Do not replace the"
+                            + " request's Cache-Control header in an interceptor");
+        }
+        whole.onStatus(response.code());
+        if (chain.call().isCanceled()) {
+            whole.discard("it was canceled");
+        }
+        return whole.hasWork() ? watchBody(response) : response;
+    }
+
+    private Response watchBody(Response response) {
+        ResponseBody body = response.body();
+        if (body == null) {
+            return response;
+        }
+        ForwardingSource watched = new ForwardingSource(body.source()) {
+            @Override
+            public long read(Buffer sink, long count) throws IOException {
+                return whole.watch(() -> super.read(sink, count));
+            }
+        };
+        return response.newBuilder()
+                .body(ResponseBody.create(Okio.buffer(watched), body.contentType(), body.contentLength()))
+                .build();
+    }
+
+    /** Runs one exchange on the network. */
+    Response exchange(Interceptor.Chain chain) throws IOException {
+        Request request = chain.request();
+        URI address = request.url().uri();
+        Optional<LenientCall> opened = retries.next(
+                address,
+                () -> origin.open(
+                        request.method(),
+                        address,
+                        request.header(TransactionHeader.NAME),
+                        request.header(ReadOnlyHeader.NAME)));
+        if (opened.isEmpty()) {
+            return chain.proceed(request);
+        }
+        LenientCall call = opened.get();
+        whole.add(call.call());
+        Request.Builder sent = request.newBuilder();
+        OutgoingCall.REQUEST_HEADERS.forEach(sent::removeHeader);
+        Connection connection = chain.connection();
+        call.headers(connection == null ? null : connection.socket().getLocalSocketAddress())
+                .forEach(sent::header);
+        Response response;
+        try {
+            response = chain.proceed(sent.build());
+        } catch (IOException | RuntimeException | Error e) {
+            retries.onNoResponse(call, address, e);
+            throw e;
+        }
+        try {
+            return record(call, restoreStatus(call, response));
+        } catch (RuntimeException e) {
+            response.close();
+            throw e;
+        }
+    }
+
+    private static Response restoreStatus(LenientCall call, Response response) {
+        if (response.code() != UnverifiedRoute.STATUS || !call.checksRoute()) {
+            return response;
+        }
+        String status = response.header(UnverifiedRoute.HEADER);
+        if (status == null || !status.matches("[23][0-9][0-9]")) {
+            throw call.onVotesRemoved();
+        }
+        return response.newBuilder().code(Integer.parseInt(status)).build();
+    }
+
+    private Response record(LenientCall call, Response response) {
+        retries.onResponse(response.code());
+        call.onResponse(
+                response.code(), ParticipantMarker.isIn(response.headers(ParticipantMarker.NAME)), response::headers);
+        return response;
+    }
+}

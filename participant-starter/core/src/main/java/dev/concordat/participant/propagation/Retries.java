@@ -1,0 +1,58 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.protocol.PrepareMode;
+import java.net.URI;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the verdict on an attempt without a response until it is known whether the client replaces it, as after a closed
+ * idle connection. A replaced attempt is left out of the commit. A conversation cannot leave work out, so its retry has the
+ * same branch id, which the participant rejects if the first attempt did arrive. Thread-safe.
+ */
+final class Retries<A extends Attempt> {
+
+    private static final int FIRST_ERROR = 400;
+
+    private record Failed<A>(A attempt, URI address, String problem) {}
+
+    private @Nullable Failed<A> failed;
+    private @Nullable Failed<A> repeated;
+
+    /** Returns the next attempt, which replaces one that has failed. */
+    synchronized Optional<A> next(URI address, Supplier<Optional<A>> opener) {
+        Failed<A> replaced = failed;
+        failed = null;
+        repeated = null;
+        if (replaced == null) {
+            return opener.get();
+        }
+        if (replaced.attempt().scope().prepareMode() == PrepareMode.ON_REQUEST
+                && replaced.address().equals(address)) {
+            repeated = replaced;
+            return Optional.of(replaced.attempt());
+        }
+        replaced.attempt().abandon();
+        return opener.get();
+    }
+
+    synchronized void onNoResponse(A attempt, URI address, Throwable failure) {
+        failed = new Failed<>(attempt, address, failure.getClass().getSimpleName());
+    }
+
+    /** Call this before recording the response. An error does not show that the first request with this id did nothing. */
+    synchronized void onResponse(int status) {
+        if (repeated != null && status >= FIRST_ERROR) {
+            repeated.attempt().onNoResponse(repeated.problem());
+        }
+    }
+
+    /** Records that the client makes no more attempts. */
+    synchronized void end() {
+        if (failed != null) {
+            failed.attempt().onNoResponse(failed.problem());
+            failed = null;
+        }
+    }
+}

@@ -1,0 +1,385 @@
+package dev.concordat.verification.boot42;
+
+import static dev.concordat.verification.boot42.Stock.call;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.CallBranches;
+import dev.concordat.participant.internal.branch.CompletionIntent;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.incoming.HolderLocator;
+import dev.concordat.participant.internal.incoming.IncomingCalls;
+import dev.concordat.participant.internal.incoming.Withdrawal;
+import dev.concordat.participant.propagation.GrpcClientPropagation;
+import dev.concordat.participant.propagation.GrpcServerPropagation;
+import dev.concordat.participant.propagation.OutgoingCalls;
+import dev.concordat.participant.propagation.PropagationHosts;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ClientStreamTracer.StreamInfo;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.mock.env.MockEnvironment;
+
+/** Checks what a caller records for gRPC calls to handlers that vote without a database. */
+class GrpcCallsTest {
+
+    private static final ParticipantName STOCK = new ParticipantName("stock");
+
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("shop"), false);
+    private final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
+    private final GrpcClientPropagation propagation = new GrpcClientPropagation(calls);
+    private final List<Runnable> cleanup = new ArrayList<>();
+    private final BranchScope.Binding binding = new BranchScope(
+                    TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
+                    registry,
+                    Duration.ofMinutes(1),
+                    System::nanoTime,
+                    PrepareMode.ON_REQUEST)
+            .bind();
+
+    @AfterEach
+    void stop() {
+        binding.close();
+        cleanup.forEach(Runnable::run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 100})
+    void aConversationFindsItsInstanceBehindARandomBalancer(int count) throws IOException {
+        List<Channel> instances = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            instances.add(serve(participant("i-" + i, "i-0"), GrpcCallsTest::write));
+        }
+        Random random = new Random(1);
+        Channel balanced = below(instances.get(0), new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return instances.get(random.nextInt(count)).newCall(method, options);
+            }
+        });
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(call(balanced, "")).isEqualTo("written");
+        }
+
+        assertCommits();
+    }
+
+    @Test
+    void aTransparentRetryDoesNotAbortAConversation() throws IOException {
+        Channel refusingOnce = below(participant(), new ClientInterceptor() {
+            /** Reports the attempts as a channel does whose first stream is refused by GOAWAY. */
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                ClientStreamTracer.Factory tracers =
+                        options.getStreamTracerFactories().get(0);
+                ClientStreamTracer refused =
+                        tracers.newClientStreamTracer(StreamInfo.newBuilder().build(), new Metadata());
+                refused.streamCreated(Attributes.EMPTY, new Metadata());
+                refused.streamClosed(Status.UNAVAILABLE);
+                return next.newCall(
+                        method,
+                        CallOptions.DEFAULT
+                                .withStreamTracerFactory(new ClientStreamTracer.Factory() {
+                                    @Override
+                                    public ClientStreamTracer newClientStreamTracer(StreamInfo info, Metadata headers) {
+                                        return tracers.newClientStreamTracer(
+                                                info.toBuilder()
+                                                        .setIsTransparentRetry(true)
+                                                        .build(),
+                                                headers);
+                                    }
+                                })
+                                .withExecutor(options.getExecutor()));
+            }
+        });
+
+        assertThat(call(refusingOnce, "")).isEqualTo("written");
+
+        assertCommits();
+    }
+
+    @Test
+    void anOuterInterceptorThatRejectsTheResponseAborts() throws IOException {
+        Channel rejecting = ClientInterceptors.intercept(participant(), propagation, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        super.start(
+                                new SimpleForwardingClientCallListener<>(listener) {
+                                    @Override
+                                    public void onMessage(R message) {
+                                        throw new IllegalStateException("bad signature");
+                                    }
+                                },
+                                headers);
+                    }
+                };
+            }
+        });
+
+        assertThatThrownBy(() -> call(rejecting, "")).isInstanceOf(StatusRuntimeException.class);
+
+        assertAborts("lost-call");
+    }
+
+    @Test
+    void aSuccessWithoutAMessageLeavesNothing() throws IOException {
+        ServerInterceptor dropping = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                return next.startCall(
+                        new SimpleForwardingServerCall<>(call) {
+                            @Override
+                            public void sendMessage(R message) {}
+                        },
+                        headers);
+            }
+        };
+        Channel empty = below(
+                serve(server -> server.intercept(joining("i-0", "i-0")).intercept(dropping), GrpcCallsTest::write));
+
+        assertThatThrownBy(() -> call(empty, "")).isInstanceOf(StatusRuntimeException.class);
+
+        assertThat(registry.workCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteBehindAFacadeAborts(boolean forwardsErrorTrailers) throws IOException {
+        Channel facade = facade(participant(), forwardsErrorTrailers);
+
+        assertThatThrownBy(() -> call(facade, "")).hasMessageContaining("removed its votes");
+
+        assertAborts("no-participant");
+    }
+
+    @Test
+    void aReadBehindAFacadeKeepsWorking() throws IOException {
+        assertThat(call(facade(participant(), false), "read")).isEqualTo("read");
+
+        assertThat(registry.rollbackCause()).isEmpty();
+    }
+
+    @Test
+    void aWriteBehindAProxyCommits() throws IOException {
+        ServerInterceptor otherPeer = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                return next.startCall(
+                        new SimpleForwardingServerCall<>(call) {
+                            @Override
+                            public Attributes getAttributes() {
+                                return Attributes.EMPTY;
+                            }
+                        },
+                        headers);
+            }
+        };
+        Channel proxied = below(
+                serve(server -> server.intercept(joining("i-0", "i-0")).intercept(otherPeer), GrpcCallsTest::write));
+
+        assertThat(List.of(call(proxied, ""), call(proxied, ""))).containsOnly("written");
+
+        assertCommits();
+        assertThat(registry.workCount()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void strictModeAbortsAtAServerWithoutTheStarter(boolean streaming) throws IOException {
+        setStrict();
+        Channel plain = below(serve(server -> {}, (request, response) -> Stock.respond(response, "plain")));
+
+        Throwable unused = catchThrowable(() -> (streaming ? stream(plain) : call(plain, "")).length());
+
+        assertAborts("no-participant");
+    }
+
+    @Test
+    void strictModeAllowsAParticipantsCallsAndStreams() throws IOException {
+        setStrict();
+        Channel channel = below(participant());
+
+        assertThat(List.of(call(channel, ""), stream(channel))).containsExactly("written", "read");
+
+        assertCommits();
+    }
+
+    @Test
+    void strictModeRejectsSendingOnAnyEarlierStream() throws IOException {
+        setStrict();
+        Channel plain = below(serve(server -> {}, (request, response) -> {}));
+        List<ClientCall<String, String>> earlier = new ArrayList<>();
+        GlobalTransactionContext.outside(() -> {
+                    earlier.add(plain.newCall(Stock.CHAT, CallOptions.DEFAULT));
+                    earlier.get(0).start(new ClientCall.Listener<>() {}, new Metadata());
+                })
+                .run();
+
+        assertThatThrownBy(() -> earlier.get(0).sendMessage("item")).hasMessageContaining("opened outside");
+    }
+
+    private void setStrict() {
+        if ((Object) calls instanceof EnvironmentAware bean) {
+            bean.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+        }
+    }
+
+    private static String stream(Channel channel) {
+        return ClientCalls.blockingServerStreamingCall(channel, Stock.STREAM, CallOptions.DEFAULT, "read")
+                .next();
+    }
+
+    private static void write(String request, StreamObserver<String> response) {
+        if (request.equals("read")) {
+            Stock.respond(response, "read");
+            return;
+        }
+        CallBranches nested = BranchScope.current().orElseThrow().branches().calls();
+        nested.recordResponse(
+                nested.open(), new BranchesHeader(List.of(BranchesHeader.Entry.held(new BranchId("1"), STOCK, "i-0"))));
+        Stock.respond(response, "written");
+    }
+
+    /** Forwards the request's metadata, and of the response only the message or the error. */
+    private Channel facade(Channel upstream, boolean forwardsErrorTrailers) throws IOException {
+        AtomicReference<Metadata> received = new AtomicReference<>(new Metadata());
+        ServerInterceptor capturing = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                received.set(headers);
+                return next.startCall(call, headers);
+            }
+        };
+        return below(serve(server -> server.intercept(capturing), (request, response) -> {
+            try {
+                Stock.respond(
+                        response,
+                        call(
+                                ClientInterceptors.intercept(
+                                        upstream, MetadataUtils.newAttachHeadersInterceptor(received.get())),
+                                request));
+            } catch (StatusRuntimeException e) {
+                response.onError(forwardsErrorTrailers ? e : e.getStatus().asException());
+            }
+        }));
+    }
+
+    private Channel participant() throws IOException {
+        return serve(participant("i-0", "i-0"), GrpcCallsTest::write);
+    }
+
+    private static Consumer<InProcessServerBuilder> participant(String instance, String holder) {
+        return server -> server.intercept(joining(instance, holder));
+    }
+
+    private static GrpcServerPropagation joining(String instance, String holder) {
+        HolderLocator locator = new HolderLocator() {
+            @Override
+            public boolean mayHold() {
+                return true;
+            }
+
+            @Override
+            public boolean isHeldLocally(TransactionId transaction) {
+                return instance.equals(holder);
+            }
+
+            @Override
+            public Optional<HolderLocator.Holder> findRemoteHolder(TransactionId transaction) {
+                return Optional.of(new HolderLocator.Holder(holder, null));
+            }
+        };
+        IncomingCalls alone = new IncomingCalls(STOCK, scope -> null, Withdrawal.NONE);
+        return new GrpcServerPropagation(() -> Optional.of(new IncomingCalls(
+                STOCK,
+                alone.clusters(),
+                alone.refusals(),
+                Withdrawal.NONE,
+                alone.locks(),
+                instance,
+                locator,
+                alone.sagas())));
+    }
+
+    private Channel serve(Consumer<InProcessServerBuilder> customizer, ServerCalls.UnaryMethod<String, String> handler)
+            throws IOException {
+        String name = InProcessServerBuilder.generateName();
+        InProcessServerBuilder server = InProcessServerBuilder.forName(name)
+                .addService(ServerServiceDefinition.builder("Stock")
+                        .addMethod(Stock.ADD, ServerCalls.asyncUnaryCall(handler))
+                        .addMethod(Stock.STREAM, ServerCalls.asyncServerStreamingCall(handler::invoke))
+                        .build());
+        customizer.accept(server);
+        cleanup.add(server.build().start()::shutdownNow);
+        ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
+        cleanup.add(channel::shutdownNow);
+        return channel;
+    }
+
+    /** Adds the interceptors, and propagation above them. */
+    private Channel below(Channel channel, ClientInterceptor... interceptors) {
+        return ClientInterceptors.intercept(ClientInterceptors.intercept(channel, interceptors), propagation);
+    }
+
+    private void assertCommits() {
+        assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Commit.class);
+    }
+
+    private void assertAborts(String reason) {
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue(reason);
+    }
+}
