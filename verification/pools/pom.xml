@@ -65,19 +65,19 @@
     <dependency>
       <groupId>com.alibaba</groupId>
       <artifactId>druid</artifactId>
-      <version>1.2.28</version>
+      <version>${druid.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.mchange</groupId>
       <artifactId>c3p0</artifactId>
-      <version>0.11.2</version>
+      <version>${c3p0.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-pool</artifactId>
-      <version>3.2.1</version>
+      <version>${agroal.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

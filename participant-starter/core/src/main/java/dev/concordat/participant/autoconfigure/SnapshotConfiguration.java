@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.guard.SnapshotCacheOperations;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcSnapshotSource;
@@ -42,9 +43,12 @@ class SnapshotConfiguration {
     @ConditionalOnMissingBean
     @Conditional(OnConsent.class)
     SnapshotOrders concordatSnapshotOrders(
-            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources) {
+            Identity identity, Clusters clusters, ObjectProvider<DataSourceRegistry> dataSources, StrictMode mode) {
         CutRequest.Pin self = new CutRequest.Pin(identity.participant().value(), identity.incarnation());
         DataSourceRegistry registry = dataSources.getIfAvailable();
+        if (registry != null && mode.strict()) {
+            registry.refuseSharedPools();
+        }
         return new SnapshotOrders(self, clusters, registry == null ? null : new JdbcSnapshotSource(self, registry));
     }
 

@@ -24,11 +24,18 @@ class LinkageTest {
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("3.5.");
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
+        // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
                         "Jackson3Json",
                         "Jackson3Json$TimestampReader",
                         "Jackson3Json$TimestampWriter",
-                        "HikariCredentials$Hikari7",
+                        "HikariPool$Hikari7",
+                        "AgroalPool",
+                        "C3p0Pool",
+                        "DbcpPool",
+                        "DruidPool",
+                        "TomcatPool",
+                        "FilterBypass$Druid",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

@@ -15,10 +15,17 @@ class LinkageTest {
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("4.0.");
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
+        // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
                         "Jackson2Json",
                         "Jackson2Json$TimestampReader",
                         "Jackson2Json$TimestampWriter",
+                        "AgroalPool",
+                        "C3p0Pool",
+                        "DbcpPool",
+                        "DruidPool",
+                        "TomcatPool",
+                        "FilterBypass$Druid",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

@@ -29,9 +29,9 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     /** {@code replacements} is used after the connection has been transferred to a held transaction. */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
-        SessionGuard guard = new SessionGuard(delegate, enlistment, this::isEnlisted);
+        SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
         UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment);
-        this.target = new TargetConnection(guard, replacements);
+        this.target = new TargetConnection(guard, () -> FilterBypass.wrap(replacements.get()));
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.interceptor = new StatementInterceptor(transaction, guard, unenlisted);

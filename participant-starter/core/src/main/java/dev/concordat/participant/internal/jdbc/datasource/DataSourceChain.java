@@ -1,9 +1,10 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
+import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -11,11 +12,17 @@ import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /** Inspects the DataSources behind a DataSource: the targets of wrappers and of routing DataSources. */
 public final class DataSourceChain {
+
+    /** The field that holds the target of a logging proxy. Through them, only some pools can be found by unwrapping. */
+    private static final Map<String, String> PROXY_TARGETS = Map.of(
+            "com.p6spy.engine.spy.P6DataSource", "realDataSource",
+            "net.ttddyy.dsproxy.support.ProxyDataSource", "dataSource");
 
     private DataSourceChain() {}
 
@@ -56,9 +63,20 @@ public final class DataSourceChain {
             collect(name, wrapper.getTargetDataSource(), leaves, seen);
         } else if (dataSource instanceof AbstractRoutingDataSource routing) {
             targets(routing).forEach((key, target) -> collect(name + "[" + key + "]", target, leaves, seen));
+        } else if (proxyTarget(dataSource) instanceof DataSource target) {
+            collect(name, target, leaves, seen);
         } else {
             leaves.put(name, dataSource);
         }
+    }
+
+    private static @Nullable Object proxyTarget(DataSource dataSource) {
+        String field = PROXY_TARGETS.get(dataSource.getClass().getName());
+        if (field == null) {
+            return null;
+        }
+        DirectFieldAccessor fields = new DirectFieldAccessor(dataSource);
+        return fields.isReadableProperty(field) ? fields.getPropertyValue(field) : null;
     }
 
     private static Map<Object, DataSource> targets(AbstractRoutingDataSource routing) {
@@ -78,13 +96,11 @@ public final class DataSourceChain {
                         && isRouting(wrapper.getTargetDataSource()));
     }
 
-    /** Returns the HikariCP pool that a leaf wraps, or else the leaf itself. */
-    static DataSource unwrapPool(DataSource leaf) {
-        try {
-            return isWrapperFor(leaf, HikariDataSource.class) ? leaf.unwrap(HikariDataSource.class) : leaf;
-        } catch (SQLException | RuntimeException ignored) {
-            return leaf;
-        }
+    /** Returns the supported pool that a DataSource wraps, or else its only leaf, or else the DataSource itself. */
+    static DataSource unwrapPool(DataSource dataSource) {
+        Collection<DataSource> leaves = leaves("", dataSource).values();
+        DataSource inner = leaves.size() == 1 ? leaves.iterator().next() : dataSource;
+        return ApplicationPool.of(inner).map(ApplicationPool::pool).orElse(inner);
     }
 
     /** Some wrappers throw instead of returning false. */

@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
-import java.sql.SQLException;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -41,6 +42,7 @@ public final class DataSourceRegistry implements DisposableBean {
     private final DatabaseEntries entries;
     private final DatabaseEntryStartup startup;
     private final Set<DatabaseEntry> verifiedEarly = new LinkedHashSet<>();
+    private boolean refusesSharedPools;
     private volatile boolean verified;
     private volatile BooleanSupplier prepareOptional = () -> false;
 
@@ -102,7 +104,7 @@ public final class DataSourceRegistry implements DisposableBean {
         }
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
             if (!entries.isKnown(leaf)) {
-                addDatabase(source, leaf);
+                addDatabase(source, leaf, source.equals(name) ? dataSource : null);
             }
         });
         databases.markCreated(name);
@@ -113,46 +115,62 @@ public final class DataSourceRegistry implements DisposableBean {
         prepareOptional = condition;
     }
 
+    /** Rejects every DataSource, present or later, from whose pool snapshots would have to borrow. */
+    public synchronized void refuseSharedPools() {
+        refusesSharedPools = true;
+        entries.all().forEach(entry -> checkSharing(entry.source(), entry.connections()));
+    }
+
+    private void checkSharing(String source, PhaseTwoPool connections) {
+        if (refusesSharedPools && connections.isShared()) {
+            throw new InvalidSettingException(
+                    "The DataSource '" + source
+                            + "' is not a supported pool, so open consistent reads could take all its"
+                            + " connections. With concordat.strict=true, snapshots are refused on it.",
+                    PhaseTwoPool.REMEDY + " Or set concordat.participant.snapshots=false.");
+        }
+    }
+
     /** Records a DataSource that will be created at an unknown later time. */
     void expect(String name) {
         databases.expect(name);
     }
 
-    /** Adds the database behind a DataSource. Returns false if it is redundant and was removed again. */
-    private boolean addDatabase(String source, DataSource leaf) {
-        try {
-            PhaseTwoPool connections =
-                    new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
-            ParticipatingDatabase database = ParticipatingDatabase.create(
-                    source,
-                    connections.dataSource(),
-                    connections::reconnect,
-                    databases.metadataCache(),
-                    phaseTwo -> resourceFactory.resource(phaseTwo, connections.applicationPoolSize()),
-                    scope -> {
-                        if (!verified) {
-                            verifyEarly(source);
-                        }
-                        return contact.refusal(scope);
-                    });
-            DatabaseEntry entry = new DatabaseEntry(
-                    connections,
-                    database,
-                    new DatabaseChecker(
-                            connections.dataSource(),
-                            database.resource().owner(),
-                            () -> !prepareOptional.getAsBoolean()));
-            entries.add(entry);
+    /**
+     * Adds the database behind a DataSource. Returns false if it is redundant and was removed again.
+     *
+     * @param bean what the application uses; null for a routing target, whose pool the trial must not start
+     */
+    private boolean addDatabase(String source, DataSource leaf, @Nullable DataSource bean) {
+        PhaseTwoPool connections = new PhaseTwoPool(source, leaf, settings.poolSize(), settings.connectionTimeout());
+        checkSharing(source, connections);
+        ParticipatingDatabase database = ParticipatingDatabase.create(
+                source,
+                connections.dataSource(),
+                connections::reconnect,
+                databases.metadataCache(),
+                phaseTwo -> resourceFactory.resource(phaseTwo, connections.applicationPoolSize()),
+                scope -> {
+                    if (!verified) {
+                        verifyEarly(source);
+                    }
+                    String unfit = startup.refusal(source);
+                    return unfit == null ? contact.refusal(scope) : unfit;
+                });
+        DatabaseEntry entry = new DatabaseEntry(
+                connections,
+                database,
+                new DatabaseChecker(
+                        connections.dataSource(), database.resource().owner(), () -> !prepareOptional.getAsBoolean()));
+        entries.add(entry);
+        startup.scheduleTrial(entry, bean == null ? connections::openUnpooled : bean::getConnection);
 
-            startup.initialize(entry);
-            if (verified) {
-                warnIfStandby(entry);
-                startup.verify(entry);
-            }
-            return entries.contains(entry);
-        } catch (SQLException e) {
-            throw new IllegalStateException("The DataSource '" + source + "' could not be inspected", e);
+        startup.initialize(entry);
+        if (verified) {
+            warnIfStandby(entry);
+            startup.verify(entry);
         }
+        return entries.contains(entry);
     }
 
     /**
@@ -197,7 +215,7 @@ public final class DataSourceRegistry implements DisposableBean {
             DatabaseEntry first = group.get(0);
             try {
                 boolean separatePool =
-                        addDatabase(first.source(), first.connections().applicationDataSource());
+                        addDatabase(first.source(), first.connections().applicationDataSource(), null);
                 group.forEach(entry -> entry.connections().onLoginChanged(separatePool));
                 LOG.info(
                         "The DataSource changed its database user, and phase two"

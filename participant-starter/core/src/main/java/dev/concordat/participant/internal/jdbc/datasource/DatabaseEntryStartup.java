@@ -1,14 +1,23 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseStatus;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
 
 /** Checks and initializes a registered database, before and after the application's migrations. Not thread-safe. */
 final class DatabaseEntryStartup {
@@ -18,6 +27,9 @@ final class DatabaseEntryStartup {
     private final DatabaseEntries entries;
     private final BiConsumer<ParticipatingDatabase, Runnable> start;
     private final Consumer<ParticipatingDatabase> complete;
+
+    private final Map<DatabaseEntry, Login.Connector> untried = new HashMap<>();
+    private final Map<String, String> failedTrials = new ConcurrentHashMap<>();
 
     DatabaseEntryStartup(
             DatabaseEntries entries,
@@ -44,10 +56,16 @@ final class DatabaseEntryStartup {
                 return;
             }
             if (entries.deduplicate(entry, metadata)) {
+                requireListing(entry);
                 start.accept(entry.database(), entry.connections()::closeApplicationPool);
             }
             entries.pending().remove(entry);
         } catch (SQLException e) {
+            if (!SqlStates.isTemporary(e)) {
+                throw new UnfitDatabaseException(
+                                List.of(BranchTrial.rejected("could not identify the database: " + e.getMessage())))
+                        .forDataSource(entry.source());
+            }
             if (entries.pending().add(entry)) {
                 LOG.warn(
                         "A database is unreachable, so its prepared branches"
@@ -57,6 +75,19 @@ final class DatabaseEntryStartup {
             }
         } catch (UnfitDatabaseException e) {
             throw e.forDataSource(entry.source());
+        }
+    }
+
+    /** Precedes the startup recovery, which would retry a rejected statement until its timeout. */
+    private static void requireListing(DatabaseEntry entry) {
+        JdbcResource resource = entry.database().resource();
+        try {
+            var unused = resource.branches().store().inDoubt(resource.owner());
+        } catch (DataAccessException e) {
+            if (!SqlStates.isTemporary(e)) {
+                throw new UnfitDatabaseException(List.of(BranchTrial.rejected("a trial could not list branches: "
+                        + e.getMostSpecificCause().getMessage())));
+            }
         }
     }
 
@@ -86,13 +117,49 @@ final class DatabaseEntryStartup {
                 entry.database().refresh();
             }
             entry.checker().checkAtStartup(entry.source());
+            runTrial(entry);
         } catch (UnfitDatabaseException e) {
             throw e.forDataSource(entry.source());
         }
     }
 
-    /** Initializes the databases that have become reachable as a primary. */
+    /** Schedules the trial of a new database; {@code application} opens a connection as the application gets it. */
+    void scheduleTrial(DatabaseEntry entry, Login.Connector application) {
+        untried.put(entry, application);
+    }
+
+    /** A server without prepared transactions has passed the check only if this service does not need them. */
+    private void runTrial(DatabaseEntry entry) {
+        Login.Connector application = untried.get(entry);
+        DatabaseStatus status = entry.checker().lastStatus();
+        if (application != null && (status == null || status.slots() != 0)) {
+            new BranchTrial(entry, application).run().ifPresent(finding -> {
+                failedTrials.put(entry.source(), finding.problem() + ". " + finding.remedy());
+                throw new UnfitDatabaseException(List.of(finding));
+            });
+        }
+        untried.remove(entry);
+        failedTrials.remove(entry.source());
+    }
+
+    /** Returns why a database that was first reached after the start takes no branches; null if it does. Thread-safe. */
+    @Nullable
+    String refusal(String source) {
+        return failedTrials.get(source);
+    }
+
+    /** Initializes the databases that have become reachable as a primary, and repeats the trials that have failed. */
     void initializePending() {
+        untried.keySet().removeIf(entry -> !entries.contains(entry));
+        for (DatabaseEntry entry : List.copyOf(untried.keySet())) {
+            if (failedTrials.containsKey(entry.source())) {
+                try {
+                    runTrial(entry);
+                } catch (UnfitDatabaseException e) {
+                    LOG.debug("A trial branch has failed again, dataSource={}", entry.source(), e);
+                }
+            }
+        }
         for (DatabaseEntry entry : List.copyOf(entries.pending())) {
             if (entry.database().isStandby() || !entries.contains(entry)) {
                 continue;

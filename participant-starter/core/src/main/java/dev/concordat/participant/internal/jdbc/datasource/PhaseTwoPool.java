@@ -1,9 +1,11 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.HikariPoolMXBean;
-import com.zaxxer.hikari.util.Credentials;
+import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
+import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
+import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
+import dev.concordat.participant.internal.jdbc.pool.Login;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
@@ -11,90 +13,73 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
  * Provides the connections that finish branches in one of the application's databases. They are never bound to a
- * branch, and have their own pool if the application uses HikariCP. That pool copies the application's initialization
- * SQL, schema, catalog and driver settings, and uses the current credentials of the application's pool, however they
- * were changed. It is not a DataSource bean, which would interfere with the application's.
+ * branch. With a supported {@link ApplicationPool} they have their own pool, so requests that wait for a prepared branch
+ * cannot take them. It is not a DataSource bean, which would interfere with the application's.
  */
 public final class PhaseTwoPool implements AutoCloseable {
 
+    /** What to do about a pool that is shared. */
+    static final String REMEDY = "Use " + ApplicationPool.SUPPORTED
+            + ", and let a custom wrapper around it extend DelegatingDataSource or implement unwrap().";
+
     private static final Logger LOG = LoggerFactory.getLogger(PhaseTwoPool.class);
     private static final int DEFAULT_POOL_SIZE = 10;
-    private static final String NAME = "concordat-phase-two";
 
     private final DataSource applicationDataSource;
+    private final @Nullable ApplicationPool applicationPool;
     private final DataSource dataSource;
-    private final @Nullable HikariDataSource applicationPool;
-    private final @Nullable HikariDataSource dedicatedPool;
-    private volatile @Nullable Credentials login;
+    private volatile @Nullable Login login;
     private volatile boolean keepsLogin;
 
     /** Creates a pool of at most {@code size} connections, with {@code timeout} as the connection timeout. */
-    PhaseTwoPool(String source, DataSource applicationDataSource, int size, Duration timeout) throws SQLException {
-        this.applicationDataSource = applicationDataSource;
-        if (applicationDataSource.isWrapperFor(HikariDataSource.class)) {
-            this.applicationPool = applicationDataSource.unwrap(HikariDataSource.class);
-            this.dedicatedPool = new HikariCredentials.Pool(this::credentials);
-            configure(dedicatedPool, applicationPool, size, timeout);
-            this.login = applicationCredentials();
-
-            this.dataSource = dedicatedPool;
-        } else {
+    PhaseTwoPool(String source, DataSource applicationDataSource, int size, Duration timeout) {
+        this(applicationDataSource, new DedicatedPool.Settings("concordat-phase-two-" + source, size, 0, timeout));
+        if (isShared()) {
             LOG.warn(
-                    "The DataSource is not a HikariCP pool, so phase two shares its"
-                            + " connections with the application, dataSource={}, type={}",
+                    "The DataSource is not a supported pool, so phase two and snapshots share its connections with the"
+                            + " application. Requests that wait for a prepared branch can then block its commit,"
+                            + " dataSource={}, type={}, remedy={}",
                     source,
-                    applicationDataSource.getClass().getName());
-            this.applicationPool = null;
-            this.dedicatedPool = null;
-            this.dataSource = applicationDataSource;
+                    applicationDataSource.getClass().getName(),
+                    REMEDY);
         }
     }
 
-    private static void configure(HikariConfig config, HikariDataSource applicationPool, int size, Duration timeout) {
-        config.setPoolName(applicationPool.getPoolName() == null ? NAME : NAME + "-" + applicationPool.getPoolName());
-        config.setJdbcUrl(applicationPool.getJdbcUrl());
-        config.setDataSource(applicationPool.getDataSource());
-        config.setDataSourceClassName(applicationPool.getDataSourceClassName());
-        config.setDataSourceJNDI(applicationPool.getDataSourceJNDI());
-        config.setDataSourceProperties(applicationPool.getDataSourceProperties());
-        if (applicationPool.getDriverClassName() != null) {
-            config.setDriverClassName(applicationPool.getDriverClassName());
-        }
-        config.setCredentials(applicationPool.getCredentials());
-        config.setConnectionInitSql(applicationPool.getConnectionInitSql());
-        config.setSchema(applicationPool.getSchema());
-        config.setCatalog(applicationPool.getCatalog());
-        config.setConnectionTestQuery(applicationPool.getConnectionTestQuery());
-        config.setMaxLifetime(applicationPool.getMaxLifetime());
-        config.setAutoCommit(true);
-        config.setMaximumPoolSize(size);
-        config.setMinimumIdle(0);
-        // Callers retry, so an unreachable database must not block their threads for long.
-        config.setConnectionTimeout(
-                Math.min(applicationPool.getConnectionTimeout(), Math.max(250, timeout.toMillis())));
-        // The application's own pool reports a database that is unreachable at startup.
-        config.setInitializationFailTimeout(-1);
+    private PhaseTwoPool(DataSource applicationDataSource, DedicatedPool.Settings settings) {
+        ApplicationPool pool = ApplicationPool.of(applicationDataSource).orElse(null);
+        this.applicationDataSource = applicationDataSource;
+        this.applicationPool = pool;
+        this.login = pool == null ? null : pool.login();
+        this.dataSource = pool == null
+                ? new Shared(applicationDataSource)
+                : DedicatedPool.create(settings, pool, () -> nextLogin(pool));
     }
 
     /** Creates a separate pool for snapshots, so that long reads cannot take the connections of phase two. */
-    PhaseTwoPool forSnapshots(String source, int size, int idle, Duration timeout) throws SQLException {
-        PhaseTwoPool copy = new PhaseTwoPool(source, applicationDataSource, size, timeout);
-        if (copy.dedicatedPool != null) {
-            copy.dedicatedPool.setPoolName(copy.dedicatedPool.getPoolName().replace(NAME, "concordat-snapshots"));
-            copy.dedicatedPool.setMinimumIdle(idle);
+    PhaseTwoPool forSnapshots(String source, int size, int idle, Duration timeout) {
+        return new PhaseTwoPool(
+                applicationDataSource,
+                new DedicatedPool.Settings("concordat-snapshots-" + source, size, idle, timeout));
+    }
+
+    private Login nextLogin(ApplicationPool pool) {
+        Login current = pool.login();
+        Login previous = Objects.requireNonNull(login);
+        if (Objects.equals(current.user(), previous.user())) {
+            // Keeps the last password of this user, for the time after the pool has changed to another.
+            login = current;
+            return current;
         }
-        return copy;
+        return keepsLogin ? previous : current;
     }
 
-    private @Nullable Credentials applicationCredentials() {
-        return applicationPool == null ? null : HikariCredentials.of(applicationPool);
-    }
-
-    private @Nullable Credentials credentials() {
-        return isFormerLogin() ? login : applicationCredentials();
+    /** Returns whether these connections come from the application's pool. */
+    boolean isShared() {
+        return applicationPool == null;
     }
 
     /**
@@ -102,9 +87,10 @@ public final class PhaseTwoPool implements AutoCloseable {
      * new login.
      */
     boolean hasLoginChanged() {
-        Credentials current = applicationCredentials();
-        Credentials previous = login;
-        return current != null && previous != null && !Objects.equals(current.getUsername(), previous.getUsername());
+        Login previous = login;
+        return applicationPool != null
+                && previous != null
+                && !Objects.equals(applicationPool.login().user(), previous.user());
     }
 
     /**
@@ -115,8 +101,8 @@ public final class PhaseTwoPool implements AutoCloseable {
      */
     void onLoginChanged(boolean separatePool) {
         keepsLogin |= separatePool;
-        if (!keepsLogin) {
-            login = applicationCredentials();
+        if (!keepsLogin && applicationPool != null) {
+            login = applicationPool.login();
         }
     }
 
@@ -134,17 +120,23 @@ public final class PhaseTwoPool implements AutoCloseable {
         return dataSource;
     }
 
+    /** Opens a connection like the application's, without starting or using a supported pool. */
+    Connection openUnpooled() throws SQLException {
+        return applicationPool == null
+                ? applicationDataSource.getConnection()
+                : applicationPool.login().connector().connect();
+    }
+
     /** Retires the pooled connections as they become idle. A DataSource that is shared with the application is left alone. */
     void reconnect() {
-        HikariPoolMXBean pool = dedicatedPool == null ? null : dedicatedPool.getHikariPoolMXBean();
-        if (pool != null) {
-            pool.softEvictConnections();
+        if (dataSource instanceof DedicatedPool pool) {
+            pool.reconnect();
         }
     }
 
     /** Returns the size of the application's pool, or a typical size if it is unknown. */
     int applicationPoolSize() {
-        return applicationPool == null ? DEFAULT_POOL_SIZE : applicationPool.getMaximumPoolSize();
+        return applicationPool == null || applicationPool.size() <= 0 ? DEFAULT_POOL_SIZE : applicationPool.size();
     }
 
     /** Returns whether the application has closed the pool from which this one is derived. */
@@ -154,15 +146,36 @@ public final class PhaseTwoPool implements AutoCloseable {
 
     /** Closes the application's pool, which aborts the work on its connections. */
     void closeApplicationPool() {
-        if (applicationPool != null) {
-            applicationPool.close();
+        try {
+            if (applicationPool != null) {
+                applicationPool.close();
+            }
+        } catch (SQLException e) {
+            LOG.warn("Could not close the application's pool", e);
         }
     }
 
     @Override
     public void close() {
-        if (dedicatedPool != null) {
-            dedicatedPool.close();
+        if (dataSource instanceof DedicatedPool pool) {
+            pool.close();
+        }
+    }
+
+    /** The application's DataSource, which reports a missing connection as a {@link DedicatedPool} does. */
+    private static final class Shared extends DelegatingDataSource {
+
+        Shared(DataSource target) {
+            super(target);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            try {
+                return FilterBypass.wrap(super.getConnection());
+            } catch (SQLException e) {
+                throw new NoConnectionException(e);
+            }
         }
     }
 }

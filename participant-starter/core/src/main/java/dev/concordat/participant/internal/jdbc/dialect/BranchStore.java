@@ -68,6 +68,12 @@ public interface BranchStore {
     /** Rolls back a prepared transaction. The caller proves the result by writing the tombstone. */
     WriteResult rollBack(Gid.Owner owner, String gid, @Nullable String role);
 
+    /** Sends a commit and a rollback for a transaction that does not exist, and fails unless the server reports just that. */
+    default void probePhaseTwo(Gid gid) {
+        var unusedCommit = commit(gid.owner(), gid.format(), null);
+        var unusedRollback = rollBack(gid.owner(), gid.format(), null);
+    }
+
     /** Returns the marks of the instances that hold a branch of this transaction open; see {@link ConversationSql#mark}. */
     List<String> holders(Gid.Owner owner, TransactionId transaction);
 

@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The SQLSTATE codes that all products share. */
@@ -8,7 +11,27 @@ public final class SqlStates {
 
     public static final String READ_ONLY_TRANSACTION = "25006";
 
+    /** Connection, authorization, rollback, resources, object state, operator, system and interruption. */
+    private static final Set<String> TEMPORARY_CLASSES = Set.of("08", "28", "40", "53", "55", "57", "58", "70");
+
+    /** MySQL's errors without a class: a full disk or table, a lock timeout, a read-only server. */
+    private static final Set<Integer> TEMPORARY_ERRORS = Set.of(1021, 1114, 1205, 1290, 1836);
+
     private SqlStates() {}
+
+    /** Whether a failure comes from the server's present state, rather than from a rejection of the statement itself. */
+    public static boolean isTemporary(Throwable thrown) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NoConnectionException
+                    || cause instanceof IOException
+                    || cause instanceof SQLTimeoutException
+                    || (cause instanceof SQLException sql && TEMPORARY_ERRORS.contains(sql.getErrorCode()))) {
+                return true;
+            }
+        }
+        String state = of(thrown);
+        return state.equals(READ_ONLY_TRANSACTION) || TEMPORARY_CLASSES.stream().anyMatch(state::startsWith);
+    }
 
     /** Returns the first SQLSTATE in an exception's cause chain; the empty string if there is none. */
     public static String of(@Nullable Throwable thrown) {

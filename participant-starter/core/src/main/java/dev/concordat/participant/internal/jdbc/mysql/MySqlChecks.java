@@ -119,9 +119,6 @@ final class MySqlChecks implements DatabaseChecks {
 
     @Override
     public void checkOnce(String source, Gid.Owner owner) {
-        new XaTrial(database, owner).run().ifPresent(finding -> {
-            throw new UnfitDatabaseException(List.of(finding));
-        });
         variables(database.jdbc())
                 .risks()
                 .forEach(risk -> LOG.warn(

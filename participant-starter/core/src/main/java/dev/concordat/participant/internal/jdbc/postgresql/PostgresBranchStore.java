@@ -98,6 +98,23 @@ final class PostgresBranchStore implements BranchStore {
         });
     }
 
+    /** Unlike in phase two, a missing privilege is no race here. */
+    @Override
+    public void probePhaseTwo(Gid gid) {
+        expectMissing(() -> prepared.commit(gid.format(), null));
+        expectMissing(() -> prepared.rollBack(gid.format(), null));
+    }
+
+    private static void expectMissing(Runnable write) {
+        try {
+            write.run();
+        } catch (DataAccessException e) {
+            if (!PostgresStates.UNDEFINED_OBJECT.equals(SqlStates.of(e))) {
+                throw e;
+            }
+        }
+    }
+
     private static WriteResult execute(BooleanSupplier write) {
         try {
             return new WriteResult(PhaseTwoPlan.Effect.DONE, write.getAsBoolean());

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.when;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
+import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -101,6 +102,7 @@ class DataSourceChainTest {
 
         assertThat(DataSourceChain.isWrapperFor(throwing, HikariDataSource.class))
                 .isFalse();
-        assertThat(DataSourceChain.unwrapPool(misreporting)).isSameAs(misreporting);
+        assertThat(ApplicationPool.of(throwing)).isEmpty();
+        assertThat(ApplicationPool.of(misreporting)).isEmpty();
     }
 }

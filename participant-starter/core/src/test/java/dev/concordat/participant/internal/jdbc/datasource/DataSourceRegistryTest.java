@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
@@ -218,6 +220,25 @@ class DataSourceRegistryTest {
         dataSources.checkDatabases();
 
         assertThat(events).containsExactly("start orders", "complete orders");
+    }
+
+    @Test
+    void databaseThatReturnsAfterStartupRefusesBranchesUntilItsTrialPasses() {
+        orders.failOn("pg_database d", "08006");
+        register("orders", orders);
+        dataSources.verify();
+        orders.withIdentity(1, "app", false).failOn("commit prepared", "42501");
+        BranchScope scope = mock();
+        when(scope.cluster()).thenReturn(OwningCluster.STANDARD);
+        when(scope.transaction()).thenReturn(TransactionId.of(0, new byte[10]));
+
+        dataSources.checkDatabases();
+        assertThat(databases.all().get(0).admission().refusal(scope)).contains("could not commit or roll back");
+
+        orders.returnRows("commit prepared", "value");
+        dataSources.checkDatabases();
+        assertThat(String.valueOf(databases.all().get(0).admission().refusal(scope)))
+                .doesNotContain("trial");
     }
 
     @Test

@@ -1,27 +1,40 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
-import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** Tests that phase two connects to the database as the application does. No connection is opened. */
+/** Tests that phase two connects to the database as the application does. */
 class PhaseTwoPoolTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    private final ScriptedDatabase server = new ScriptedDatabase("app");
+    private final List<String> logins = new CopyOnWriteArrayList<>();
+    private final DataSource recordingLogins = new DelegatingDataSource(server) {
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            logins.add(user + "/" + password);
+            return server.getConnection();
+        }
+    };
     private final HikariDataSource application = new HikariDataSource();
 
     PhaseTwoPoolTest() {
-        application.setPoolName("orders");
-        application.setJdbcUrl("jdbc:postgresql://" + ClosedPort.ADDRESS + "/orders");
+        application.setDataSource(recordingLogins);
         application.setCredentials(Credentials.of("app", "secret"));
         application.setMaximumPoolSize(7);
     }
@@ -31,7 +44,7 @@ class PhaseTwoPoolTest {
         application.close();
     }
 
-    private PhaseTwoPool database() throws SQLException {
+    private PhaseTwoPool database() {
         return new PhaseTwoPool("orders", application, 3, TIMEOUT);
     }
 
@@ -39,51 +52,38 @@ class PhaseTwoPoolTest {
         return (HikariDataSource) database.dataSource();
     }
 
-    private static Credentials login(PhaseTwoPool database) {
-        return pool(database).getCredentials();
+    private String nextLogin(PhaseTwoPool database) throws SQLException {
+        database.reconnect();
+        database.dataSource().getConnection().close();
+        return logins.get(logins.size() - 1);
     }
 
     @Test
-    void copiesTheApplicationsConnectionSettings() throws SQLException {
-        application.setDriverClassName("org.postgresql.Driver");
-        application.setDataSourceClassName("org.postgresql.ds.PGSimpleDataSource");
-        application.setDataSourceJNDI("java:orders");
-        application.addDataSourceProperty("ssl", "true");
+    void setsUpConnectionsAsTheApplicationsPoolDoesButInAutoCommitMode() throws SQLException {
         application.setConnectionInitSql("set role app");
         application.setSchema("tenant");
         application.setCatalog("catalog");
-        application.setConnectionTestQuery("select 1");
-        application.setMaxLifetime(60_000);
         application.setAutoCommit(false);
 
-        try (PhaseTwoPool database = database()) {
-            HikariDataSource own = pool(database);
-            assertThat(own)
-                    .usingRecursiveComparison()
-                    .comparingOnlyFields(
-                            "jdbcUrl",
-                            "driverClassName",
-                            "dataSourceClassName",
-                            "dataSourceJndiName",
-                            "dataSourceProperties",
-                            "connectionInitSql",
-                            "schema",
-                            "catalog",
-                            "connectionTestQuery",
-                            "maxLifetime")
-                    .isEqualTo(application);
-            assertThat(own.isAutoCommit()).isTrue();
-            assertThat(own.getPoolName()).isEqualTo("concordat-phase-two-orders");
+        try (PhaseTwoPool database = database();
+                Connection connection = database.dataSource().getConnection()) {
+            assertThat(server.sent()).contains("set role app");
+            assertThat(String.join(",", server.calls())).containsSubsequence("catalog", "tenant");
+            assertThat(connection.getAutoCommit()).isTrue();
+            assertThat(application.isRunning()).isFalse();
         }
     }
 
     @Test
-    void poolIsSmallAndWaitsNoLongerThanACallback() throws SQLException {
+    void poolIsSmallAndWaitsNoLongerThanACallback() {
+        application.setMaxLifetime(60_000);
         try (PhaseTwoPool database = database()) {
             HikariDataSource own = pool(database);
 
+            assertThat(own.getPoolName()).isEqualTo("concordat-phase-two-orders");
             assertThat(own.getMaximumPoolSize()).isEqualTo(3);
             assertThat(own.getMinimumIdle()).isZero();
+            assertThat(own.getMaxLifetime()).isEqualTo(60_000);
             assertThat(own.getConnectionTimeout()).isEqualTo(TIMEOUT.toMillis());
             assertThat(own.getInitializationFailTimeout()).isNegative();
             assertThat(database.applicationPoolSize()).isEqualTo(7);
@@ -95,7 +95,7 @@ class PhaseTwoPoolTest {
         try (PhaseTwoPool database = database()) {
             application.setCredentials(Credentials.of("app", "changed"));
 
-            assertThat(login(database).getPassword()).isEqualTo("changed");
+            assertThat(nextLogin(database)).isEqualTo("app/changed");
             assertThat(database.hasLoginChanged()).isFalse();
         }
     }
@@ -110,13 +110,13 @@ class PhaseTwoPoolTest {
                     }
                 };
                 PhaseTwoPool database = new PhaseTwoPool("tokens", tokens, 3, TIMEOUT)) {
+            tokens.setDataSource(recordingLogins);
             tokens.setCredentials(Credentials.of("app", "configured"));
-            assertThat(login(database).getPassword()).isEqualTo("configured");
+            assertThat(nextLogin(database)).isEqualTo("app/configured");
 
             System.setProperty(property, "true");
 
-            assertThat(login(database).getUsername()).isEqualTo("app");
-            assertThat(login(database).getPassword()).isEqualTo("token");
+            assertThat(nextLogin(database)).isEqualTo("app/token");
         } finally {
             System.clearProperty(property);
         }
@@ -132,7 +132,7 @@ class PhaseTwoPoolTest {
             database.onLoginChanged(true);
 
             assertThat(database.isFormerLogin()).isTrue();
-            assertThat(login(database).getUsername()).isEqualTo("app");
+            assertThat(nextLogin(database)).isEqualTo("app/secret");
         }
     }
 
@@ -145,16 +145,16 @@ class PhaseTwoPoolTest {
 
             assertThat(database.hasLoginChanged()).isFalse();
             assertThat(database.isFormerLogin()).isFalse();
-            assertThat(login(database).getUsername()).isEqualTo("next");
+            assertThat(nextLogin(database)).isEqualTo("next/new");
         }
     }
 
     @Test
-    void closesTheApplicationsPoolOnlyOnRequest() throws SQLException {
+    void closesTheApplicationsPoolOnlyOnRequest() {
         PhaseTwoPool database = database();
 
         database.close();
-        assertThat(pool(database).isClosed()).isTrue();
+        assertThatThrownBy(database.dataSource()::getConnection).isInstanceOf(NoConnectionException.class);
         assertThat(database.isApplicationPoolClosed()).isFalse();
 
         database.closeApplicationPool();
@@ -163,11 +163,12 @@ class PhaseTwoPoolTest {
     }
 
     @Test
-    void unpooledDataSourceIsSharedWithTheApplication() throws SQLException {
-        DataSource plain = new DriverManagerDataSource();
-        try (PhaseTwoPool database = new PhaseTwoPool("plain", plain, 3, TIMEOUT)) {
-            assertThat(database.dataSource()).isSameAs(plain);
-            assertThat(database.applicationDataSource()).isSameAs(plain);
+    void unknownDataSourceIsSharedWithTheApplication() throws SQLException {
+        try (PhaseTwoPool database = new PhaseTwoPool("plain", server, 3, TIMEOUT)) {
+            database.dataSource().getConnection().close();
+
+            assertThat(server.opened()).isOne();
+            assertThat(database.isShared()).isTrue();
             assertThat(database.applicationPoolSize()).isEqualTo(10);
             assertThat(database.hasLoginChanged()).isFalse();
             assertThat(database.isApplicationPoolClosed()).isFalse();

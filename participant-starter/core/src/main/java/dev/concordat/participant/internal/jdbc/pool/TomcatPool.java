@@ -1,0 +1,80 @@
+package dev.concordat.participant.internal.jdbc.pool;
+
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.apache.tomcat.jdbc.pool.DataSourceProxy;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ClassUtils;
+
+/** Adapts Tomcat's pool. */
+final class TomcatPool implements ApplicationPool {
+
+    private final DataSourceProxy pool;
+    private volatile boolean wasStarted;
+
+    private TomcatPool(DataSourceProxy pool) {
+        this.pool = pool;
+    }
+
+    /** Returns empty for a pool of XA or already pooled connections. */
+    static Optional<ApplicationPool> of(DataSource dataSource) {
+        DataSourceProxy pool = (DataSourceProxy) dataSource;
+        return pool.getDataSource() == null || pool.getDataSource() instanceof DataSource
+                ? Optional.of(new TomcatPool(pool))
+                : Optional.empty();
+    }
+
+    @Override
+    public DataSource pool() {
+        return (DataSource) pool;
+    }
+
+    @Override
+    public Login login() {
+        String user = pool.getUsername();
+        // The DataSource's own getter returns a placeholder.
+        String password = pool.getPoolProperties().getPassword();
+        return new Login(user, () -> connect(user, password))
+                .in(pool.getDefaultCatalog(), null)
+                .executing(Collections.singleton(pool.getInitSQL()));
+    }
+
+    private Connection connect(@Nullable String user, @Nullable String password) throws SQLException {
+        if (!wasStarted) {
+            pool.createPool();
+            wasStarted = true;
+        }
+        if (pool.getDataSource() instanceof DataSource unpooled) {
+            return user == null || password == null ? unpooled.getConnection() : unpooled.getConnection(user, password);
+        }
+        Driver driver = pool.getDriverClassName() == null
+                ? null
+                : BeanUtils.instantiateClass(
+                        ClassUtils.resolveClassName(pool.getDriverClassName(), null), Driver.class);
+        return Login.of(driver, pool.getUrl(), pool.getDbProperties(), user, password)
+                .connector()
+                .connect();
+    }
+
+    @Override
+    public int size() {
+        return pool.getMaxActive();
+    }
+
+    /** A closed pool looks like one that has not started, and {@code getPool()} would start it again. */
+    @Override
+    public boolean isClosed() {
+        return wasStarted && new DirectFieldAccessor(pool).getPropertyValue("pool") == null;
+    }
+
+    @Override
+    public void close() {
+        pool.close(true);
+    }
+}

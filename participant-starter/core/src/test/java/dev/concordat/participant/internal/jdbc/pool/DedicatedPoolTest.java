@@ -1,0 +1,81 @@
+package dev.concordat.participant.internal.jdbc.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+
+/** Tests the starter's own pools. */
+class DedicatedPoolTest {
+
+    private static final DedicatedPool.Settings ONE = new DedicatedPool.Settings("own", 1, 0, Duration.ofMillis(1));
+
+    private final ScriptedDatabase server = new ScriptedDatabase("app");
+
+    @Test
+    void onlyARequestInAGlobalTransactionWaitsBeyondTheShortTimeout() throws Exception {
+        try (HikariDataSource application = new HikariDataSource();
+                DedicatedPool pool = DedicatedHikariPool.create(ONE, new HikariPool(application), server)) {
+            Connection taken = pool.getConnection();
+            FutureTask<Connection> request = new FutureTask<>(() -> {
+                BranchScope.Binding binding = BranchScope.readOnly(Duration.ofMinutes(1), System::nanoTime)
+                        .bind();
+                try {
+                    return pool.getConnection();
+                } finally {
+                    binding.close();
+                }
+            });
+            new Thread(request).start();
+
+            assertThatThrownBy(pool::getConnection).isInstanceOf(NoConnectionException.class);
+            assertThatThrownBy(pool::getConnection).isInstanceOf(NoConnectionException.class);
+            taken.close();
+
+            try (Connection connection = request.get()) {
+                assertThat(connection.isClosed()).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void simplePoolReusesItsConnectionsUpToItsSize() throws SQLException {
+        try (DedicatedPool pool = new SimplePool(ONE, server)) {
+            Connection first = pool.getConnection();
+            assertThatThrownBy(pool::getConnection).isInstanceOf(NoConnectionException.class);
+
+            first.close();
+            first.close();
+            try (Connection second = pool.getConnection()) {
+                assertThat(second.isClosed()).isFalse();
+                assertThatThrownBy(first::createStatement).isInstanceOf(SQLException.class);
+                assertThatThrownBy(pool::getConnection).isInstanceOf(NoConnectionException.class);
+            }
+            assertThat(server.opened()).isOne();
+        }
+    }
+
+    @Test
+    void simplePoolDropsConnectionsThatAreRetiredOrInATransaction() throws SQLException {
+        try (DedicatedPool pool = new SimplePool(ONE, server)) {
+            try (Connection connection = pool.getConnection()) {
+                connection.setAutoCommit(false);
+            }
+            try (Connection connection = pool.getConnection()) {
+                connection.setAutoCommit(true);
+                pool.reconnect();
+            }
+            pool.getConnection().close();
+
+            assertThat(server.opened()).isEqualTo(3);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.concordat.verification.pools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alibaba.druid.pool.DruidDataSource;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.Prepare;
+import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
+import dev.concordat.participant.lock.FencingTokens;
+import dev.concordat.verification.support.Database;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests that Druid's wall checks the application's SQL, and not the starter's. */
+class DruidWallIT {
+
+    private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, NONE", "MARIADB, NONE", "POSTGRESQL, DATASOURCE_PROXY", "MARIADB, P6SPY"})
+    void wallRejectsOnlyTheApplicationsSql(Server server, JdbcProxy proxy) throws SQLException {
+        Database database = RunningService.createDatabase(server);
+        try (DruidDataSource pool = (DruidDataSource) Pool.DRUID.create(database, 4, true)) {
+            pool.setFilters("stat,wall");
+            try (RunningService service =
+                    RunningService.start(proxy.wrap(pool), "concordat.participant.snapshots=true")) {
+                Supplier<Integer> deposit =
+                        () -> service.jdbc().update("update account set balance = balance + ? where id = 1", 1);
+                List<GlobalTransactionOptions> kinds = List.of(
+                        DEFAULTS,
+                        DEFAULTS.withPrepare(Prepare.ON_REQUEST),
+                        DEFAULTS.withLocks("account"),
+                        DEFAULTS.withIdempotencyKey("key"));
+                kinds.forEach(options -> service.inBranch(options, deposit));
+                assertThat(service.inConsistentRead(service::balance)).isEqualTo(kinds.size());
+
+                String injected = "select balance from account where id = 2 or 1 = 1 -- comment";
+                for (Supplier<?> query :
+                        List.<Supplier<?>>of(() -> service.jdbc().queryForList(injected), () -> service.jdbc()
+                                .queryForList(injected, new Object[0]))) {
+                    assertRejected(query);
+                    assertRejected(() -> service.inBranch(DEFAULTS, query));
+                    assertRejected(() -> service.inBranch(DEFAULTS.withPrepare(Prepare.ON_REQUEST), query));
+                    assertRejected(() -> service.inConsistentRead(query));
+                }
+                assertRollsBackTheStartersWrites(service);
+            }
+        }
+    }
+
+    /** Druid sees no statement in this transaction, and would skip its rollback. */
+    private static void assertRollsBackTheStartersWrites(RunningService service) {
+        FencingTokens tokens = new JdbcFencingTokens(service.context().getBean(DataSource.class));
+        service.context().getBean(TransactionTemplate.class).executeWithoutResult(status -> {
+            tokens.check("account", 7);
+            status.setRollbackOnly();
+        });
+        assertThat(service.jdbc().queryForList("select token from concordat_lock_token"))
+                .isEmpty();
+    }
+
+    private static void assertRejected(Supplier<?> work) {
+        assertThatThrownBy(work::get).hasStackTraceContaining("sql injection violation");
+    }
+}
