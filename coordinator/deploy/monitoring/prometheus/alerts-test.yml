@@ -188,6 +188,26 @@ tests:
       - eval_time: 3m
         alertname: ConcordatNodeLagsBehind
         exp_alerts: []
+  - name: ConcordatClockSkewed is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_clock_skew_seconds{job="concordat-coordinator",instance="n1"}', values: '-45x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatClockSkewed
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'The clock of n1 differs from the majority by 45s'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-clock-is-wrong
+  - name: ConcordatClockSkewed is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_clock_skew_seconds{job="concordat-coordinator",instance="n1"}', values: '2x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatClockSkewed
+        exp_alerts: []
   - name: ConcordatDiskNearlyFull is raised
     interval: 5s
     input_series:

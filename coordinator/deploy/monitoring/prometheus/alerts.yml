@@ -76,6 +76,14 @@ groups:
           summary: '{{ $value }} entries are missing on, or as seen from, {{ $labels.instance }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-node-lags-behind
 
+      - alert: ConcordatClockSkewed
+        expr: abs(concordat_clock_skew_seconds) > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The clock of {{ $labels.instance }} differs from the majority by {{ $value | humanizeDuration }}'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-clock-is-wrong
+
       - alert: ConcordatDiskNearlyFull
         expr: concordat_disk_free < 4 * concordat_disk_floor and concordat_disk_floor > 0
         for: 1m

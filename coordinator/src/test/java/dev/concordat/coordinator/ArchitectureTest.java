@@ -338,8 +338,13 @@ class ArchitectureTest {
             .resideInAPackage(RAFT)
             .and()
             .areTopLevelClasses()
-            .and(DescribedPredicate.not(
-                    simplyNamed("RatisLog", "RaftOptions", "LogStartException", "BackupRestorer", "NoRatisMetrics")))
+            .and(DescribedPredicate.not(simplyNamed(
+                    "RatisLog",
+                    "RaftOptions",
+                    "ClusterClock",
+                    "LogStartException",
+                    "BackupRestorer",
+                    "NoRatisMetrics")))
             .should()
             .notBePublic()
             .because("other packages need only the adapter's entry points, and Ratis its service");

@@ -9,6 +9,7 @@ import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.ProcessHalt;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.log.raft.ClusterClock;
 import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.RatisLog;
 import dev.concordat.coordinator.observability.MeteredLog;
@@ -63,6 +64,7 @@ class LogConfiguration {
             DataDirectory directory,
             AppliedFeed feed,
             NodeVitals vitals,
+            ClusterClock clock,
             ObjectProvider<HistoryQueue> history,
             StartupRestore startupRestore,
             ConfiguredSslBundles bundles,
@@ -78,6 +80,7 @@ class LogConfiguration {
                         settings.node(), name.logName(), directory.path(), settings.members(), settings.joining())
                 .withTiming(RaftOptions.Timing.withElectionTimeout(settings.electionTimeout()))
                 .withMinFreeBytes(settings.minFreeBytes())
+                .withClock(clock)
                 .withTls(bundles.members());
         startupRestore.run(options);
         FeatureLevelFile level = new FeatureLevelFile(directory.path());

@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.cluster.NodeAddress;
+import dev.concordat.coordinator.log.raft.ClusterClock;
+import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.rest.AwaitLimit;
 import dev.concordat.coordinator.rest.ClusterId;
 import dev.concordat.coordinator.security.AccessRules;
@@ -8,6 +10,8 @@ import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.SiteRules;
 import dev.concordat.protocol.internal.settings.SettingValues;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.InstantSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -44,8 +48,17 @@ class NodeConfiguration {
     }
 
     @Bean
-    InstantSource clock() {
-        return InstantSource.system();
+    ClusterClock clock() {
+        return new ClusterClock(InstantSource.system());
+    }
+
+    @Bean
+    MeterBinder clockMeters(ClusterClock clock) {
+        return registry -> Gauge.builder(
+                        CoordinatorMetric.CLOCK_SKEW.getName(),
+                        () -> clock.skew().toMillis() / 1000.0)
+                .description(CoordinatorMetric.CLOCK_SKEW.description())
+                .register(registry);
     }
 
     @Bean

@@ -92,6 +92,10 @@ public enum CoordinatorMetric implements MeterDocumentation {
             "concordat.feature.level",
             Meter.Type.GAUGE,
             "Feature level in force in the cluster, as applied on this node"),
+    CLOCK_SKEW(
+            "concordat.clock.skew.seconds",
+            Meter.Type.GAUGE,
+            "How far this node's system clock is ahead of the majority's time; negative if it is behind"),
     DISK_FREE("concordat.disk.free", Meter.Type.GAUGE, "Bytes free for this node's log; -1 before the first check"),
     DISK_FLOOR(
             "concordat.disk.floor",

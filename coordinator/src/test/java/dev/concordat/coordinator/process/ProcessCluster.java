@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -38,6 +40,8 @@ final class ProcessCluster implements AutoCloseable {
     private final List<Integer> ports = new ArrayList<>();
     private final List<@Nullable Process> running = new ArrayList<>();
     private final List<Integer> raftPorts = new ArrayList<>();
+
+    private final Map<Integer, Map<String, String>> environments = new HashMap<>();
 
     private @Nullable RaftNetwork network;
 
@@ -62,6 +66,11 @@ final class ProcessCluster implements AutoCloseable {
     RaftNetwork network() throws IOException {
         network = new RaftNetwork(raftPorts, directory);
         return network;
+    }
+
+    /** Sets environment variables for the node's later starts. */
+    void setEnvironment(int node, Map<String, String> variables) {
+        environments.put(node, variables);
     }
 
     /** Sends a signal such as {@code STOP} or {@code CONT} to the node's process. */
@@ -124,8 +133,9 @@ final class ProcessCluster implements AutoCloseable {
                 "--concordat.node-id=n" + (node + 1),
                 "--concordat.raft.members=" + members(),
                 "--concordat.data-dir=" + directory.resolve("data" + node)));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environments.getOrDefault(node, Map.of()));
+        return builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
                 .start();
     }

@@ -218,6 +218,9 @@ final class CoordinatorStateMachine extends BaseStateMachine {
             return relayHandler.apply(request.getContent().substring(RatisRelay.PREFIX.size()));
         }
         String query = request.getContent().toStringUtf8();
+        if (query.equals(ClockComparison.QUERY)) {
+            return CompletableFuture.completedFuture(Message.valueOf(Long.toString(entryPreprocessor.systemMillis())));
+        }
         boolean result = query.equals(FREE_SPACE_QUERY)
                 ? entryPreprocessor.hasFreeSpace()
                 : !query.isEmpty() && replica.applied().state().nodes().find(query) != null;

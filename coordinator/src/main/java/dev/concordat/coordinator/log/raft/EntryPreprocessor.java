@@ -43,7 +43,7 @@ final class EntryPreprocessor {
 
     /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
     TransactionContext process(RaftClientRequest request, StateMachine machine) {
-        byte[] stamp = EntryCodec.timeStamp(new LogTime(clock.millis()));
+        byte[] stamp = EntryCodec.timeStamp(timestamp());
         ByteString stamped = request.getMessage().getContent().concat(ByteString.copyFrom(stamp));
         TransactionContext.Builder context = TransactionContext.newBuilder()
                 .setStateMachine(machine)
@@ -69,6 +69,18 @@ final class EntryPreprocessor {
             // Once in the log, the entry would halt every node that cannot read it.
             return reject(context.build(), e);
         }
+    }
+
+    /** Log time never moves back, so it stands still until a majority has confirmed this node's time. */
+    private LogTime timestamp() {
+        return clock instanceof ClusterClock cluster && !cluster.awaitConfirmation()
+                ? replica.applied().state().now()
+                : new LogTime(clock.millis());
+    }
+
+    /** Returns this node's own clock, without any correction by the other nodes. */
+    long systemMillis() {
+        return clock instanceof ClusterClock cluster ? cluster.systemMillis() : clock.millis();
     }
 
     private boolean needsFreeSpace(Command command) {

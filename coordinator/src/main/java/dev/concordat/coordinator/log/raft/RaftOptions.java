@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param minFreeBytes the free disk space below which new work is rejected. Below an eighth of it, the node does not
  *     start
  * @param timing the timeouts
- * @param clock timestamps the entries while this node is the leader (R4)
+ * @param clock timestamps the entries while this node is the leader (R4). A {@link ClusterClock} is compared with
+ *     the other nodes' clocks
  * @param tls supplies the mutual TLS context for each new connection between nodes, or null for no TLS
  */
 public record RaftOptions(
@@ -93,6 +94,12 @@ public record RaftOptions(
     /** Returns a copy with another disk space threshold. */
     public RaftOptions withMinFreeBytes(long bytes) {
         return new RaftOptions(node, cluster, dataDir, members, joining, snapshotEvery, bytes, timing, clock, tls);
+    }
+
+    /** Returns a copy with another clock. */
+    public RaftOptions withClock(InstantSource other) {
+        return new RaftOptions(
+                node, cluster, dataDir, members, joining, snapshotEvery, minFreeBytes, timing, other, tls);
     }
 
     /** Returns a copy with the given TLS context, or without TLS for null. */

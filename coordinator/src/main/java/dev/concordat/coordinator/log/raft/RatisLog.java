@@ -37,6 +37,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ReadIndexHeartbeats;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ExitUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ public final class RatisLog implements ReplicatedLog {
     private final RetryingAppender appender;
     private final LinearizableReader reader;
     private final RatisRelay relay;
+    private final @Nullable ClockComparison clockComparison;
     private final CommitGate gate;
     private final LogStatusReader status;
     private final NodeVitals vitals;
@@ -95,6 +97,8 @@ public final class RatisLog implements ReplicatedLog {
         this.reader =
                 new LinearizableReader(server, sender, replica, options.timing().leaderTimeout(), executor);
         this.relay = new RatisRelay(division, machine, transport, executor);
+        this.clockComparison =
+                options.clock() instanceof ClusterClock clock ? new ClockComparison(division, transport, clock) : null;
         this.status = new LogStatusReader(division, options.clock(), membershipCheck);
         this.ratisMembership = new RatisMembership(division, transport, options.self());
         DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watchdogContext.probe(), vitals);
@@ -312,7 +316,8 @@ public final class RatisLog implements ReplicatedLog {
         machine.markStopping();
         try (executor;
                 sender;
-                relay) {
+                relay;
+                clockComparison) {
             server.close();
             executor.shutdownNow();
         } catch (IOException e) {

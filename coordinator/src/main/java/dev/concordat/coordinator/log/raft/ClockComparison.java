@@ -1,0 +1,141 @@
+package dev.concordat.coordinator.log.raft;
+
+import dev.concordat.coordinator.loop.Loop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the other voters' system clocks every second, and sets the {@link ClusterClock}. Thread-safe. */
+final class ClockComparison implements AutoCloseable {
+
+    /** The response is the epoch milliseconds as text. No node name has this form, so older versions return nothing. */
+    static final String QUERY = "?clock";
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClockComparison.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FIRST_INTERVAL = Duration.ofMillis(250);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final long MAX_AGE_MILLIS = 3_000;
+    private static final Duration WARNING_SKEW = Duration.ofSeconds(10);
+
+    private record Reading(long offset, long at) {}
+
+    private final RaftServer.Division division;
+    private final ClusterClock clock;
+    private final ClientId client = ClientId.randomId();
+    private final RaftClientRpc rpc;
+    private final Set<RaftPeerId> inFlight = ConcurrentHashMap.newKeySet();
+    private final Map<RaftPeerId, Reading> readings = new ConcurrentHashMap<>();
+    private final MajorityTime majority = new MajorityTime();
+    private final Loop loop;
+    private volatile boolean confirmed;
+    private boolean skewed;
+
+    ClockComparison(RaftServer.Division division, RaftTransport transport, ClusterClock clock) {
+        this.division = division;
+        this.clock = clock;
+        this.rpc = transport.client(client);
+        this.loop = Loop.start(Thread.ofVirtual().name("clock-comparison"), this::compare);
+    }
+
+    private void compare() throws InterruptedException {
+        for (RaftPeer voter : division.getRaftConf().getCurrentPeers()) {
+            if (!voter.getId().equals(division.getId()) && inFlight.add(voter.getId())) {
+                Thread.ofVirtual().name("clock-query").start(() -> read(voter));
+            }
+        }
+        update();
+        Thread.sleep(confirmed ? INTERVAL : FIRST_INTERVAL);
+    }
+
+    private void read(RaftPeer voter) {
+        try {
+            rpc.addRaftPeers(List.of(voter));
+            long sent = ClusterClock.monotonicMillis();
+            RaftClientReply reply =
+                    rpc.sendRequestAsyncUnordered(request(voter)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            long received = ClusterClock.monotonicMillis();
+            if (reply.isSuccess() && received - sent <= ClusterClock.TOLERANCE_MILLIS) {
+                String text = reply.getMessage().getContent().toStringUtf8();
+                // An older version accepts any leader's time, so it counts as agreeing with this node.
+                long offset = text.isEmpty() ? ownOffset() : Long.parseLong(text) - (sent + received) / 2;
+                readings.put(voter.getId(), new Reading(offset, received));
+                update();
+            }
+        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+            LOGGER.atDebug().setCause(e).addKeyValue("node", voter.getId()).log("Could not read a node's clock");
+            // A failed stream stays closed.
+            rpc.handleException(voter.getId(), new IOException(e), true);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } finally {
+            inFlight.remove(voter.getId());
+        }
+    }
+
+    private RaftClientRequest request(RaftPeer voter) {
+        return RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(voter.getId())
+                .setGroupId(division.getMemberId().getGroupId())
+                .setCallId(EntrySender.newCallId())
+                .setMessage(Message.valueOf(QUERY))
+                .setType(RaftClientRequest.staleReadRequestType(0))
+                .build();
+    }
+
+    private long ownOffset() {
+        return clock.systemMillis() - ClusterClock.monotonicMillis();
+    }
+
+    private synchronized void update() {
+        long now = ClusterClock.monotonicMillis();
+        readings.values().removeIf(reading -> now - reading.at() > MAX_AGE_MILLIS);
+        readings.put(division.getId(), new Reading(ownOffset(), now));
+        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+        List<Long> offsets = new ArrayList<>();
+        for (RaftPeer voter : voters) {
+            Reading reading = readings.get(voter.getId());
+            if (reading != null) {
+                offsets.add(reading.offset());
+            }
+        }
+        majority.update(offsets, voters.size(), now).ifPresent(offset -> {
+            clock.setOffset(offset);
+            confirmed = true;
+        });
+        Duration skew = clock.skew();
+        boolean wasSkewed = skewed;
+        skewed = skew.abs().compareTo(WARNING_SKEW) > 0;
+        if (skewed && !wasSkewed) {
+            LOGGER.atWarn()
+                    .addKeyValue("ahead", skew)
+                    .log(
+                            "The system clock differs from the cluster's time, which this node uses instead. Correct the clock");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        loop.close();
+        rpc.close();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.concordat.coordinator.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.concordat.protocol.TransactionId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs three processes, one of whose clocks libfaketime sets wrong. */
+@Tag("long")
+class WrongClockIT {
+
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final long YEAR = Duration.ofDays(365).toSeconds();
+    private static final String COMMITTED = "\"status\":\"committ(ed|ing)\"";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void leaderWhoseClockIsAYearWrongLosesNothingAndKeepsCommitting() throws Exception {
+        Optional<Path> library = Stream.of("x86_64", "aarch64")
+                .map(machine -> Path.of("/usr/lib", machine + "-linux-gnu", "faketime/libfaketimeMT.so.1"))
+                .filter(Files::exists)
+                .findFirst();
+        assumeTrue(library.isPresent(), "needs libfaketime: apt-get install libfaketime");
+        try (ProcessCluster cluster = new ProcessCluster(directory)) {
+            setClock(YEAR);
+            cluster.setEnvironment(
+                    0,
+                    Map.of(
+                            "LD_PRELOAD", library.orElseThrow().toString(),
+                            "FAKETIME_TIMESTAMP_FILE",
+                                    directory.resolve("clock").toString(),
+                            "FAKETIME_CACHE_DURATION", "1",
+                            "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                            "FAKETIME_FORCE_MONOTONIC_FIX", "0",
+                            "NO_FAKE_STAT", "1"));
+            for (int node = 0; node < 3; node++) {
+                cluster.start(node, null);
+            }
+            cluster.awaitReady(LIMIT);
+            String first = commit(cluster);
+
+            for (long skew : new long[] {YEAR, -YEAR, 0}) {
+                setClock(skew);
+                await().atMost(LIMIT)
+                        .ignoreExceptionsInstanceOf(IllegalStateException.class)
+                        .until(() -> {
+                            cluster.post(1, "/v1/cluster/leader", "{\"node\":\"n1\"}");
+                            return cluster.leader() == 0 && Math.abs(reportedSkew(cluster) - skew) < 2;
+                        });
+
+                commit(cluster);
+                assertThat(cluster.get(1, "/v1/transactions/" + first)).containsPattern(COMMITTED);
+            }
+        }
+    }
+
+    private void setClock(long skewSeconds) throws IOException {
+        Path draft = Files.writeString(directory.resolve("draft"), "%+d".formatted(skewSeconds));
+        Files.move(draft, directory.resolve("clock"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static double reportedSkew(ProcessCluster cluster) throws IOException, InterruptedException {
+        return cluster.get(0, "/actuator/prometheus")
+                .lines()
+                .filter(line -> line.startsWith("concordat_clock_skew_seconds "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .sum();
+    }
+
+    /** Commits a new transaction through the node with the wrong clock, and repeats the request during an election. */
+    private static String commit(ProcessCluster cluster) {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        String id = TransactionId.of(System.currentTimeMillis(), random).value();
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(cluster.post(
+                        0,
+                        "/v1/transactions/" + id + "/commit",
+                        "{\"branches\":[{\"branch\":\"1\",\"participant\":\"a\",\"vote\":\"prepared\"}]}"))
+                .containsPattern(COMMITTED));
+        return id;
+    }
+}
