@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.ParticipantName;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -72,6 +73,15 @@ public record InstanceDirectory(
         return updated.isEmpty()
                 ? new InstanceDirectory(instances.minus(participant), outages.minus(participant))
                 : new InstanceDirectory(instances.plus(participant, updated), outages);
+    }
+
+    /** Drops the participant's instance that has been down the longest, if any is down. */
+    InstanceDirectory withoutOldestExpired(ParticipantName participant, LogTime now) {
+        return of(participant).stream()
+                .filter(instance -> !instance.isUp(now))
+                .min(Comparator.comparingLong(instance -> instance.expiresAt().millis()))
+                .map(oldest -> without(participant, oldest.instance()))
+                .orElse(this);
     }
 
     /** Drops every participant's instances that have been down since before the given time. */

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Maintains the leases of participant instances. */
 final class RegistrationRules {
 
+    /** From this feature level on, the expired leases of crashed instances make room for new instances. */
+    static final int EVICTION_LEVEL = 9;
+
     private RegistrationRules() {}
 
     static Transition register(CoordinatorState state, Command.Register command) {
@@ -16,6 +19,10 @@ final class RegistrationRules {
         if (!directory.hasCapacityFor(command.participant(), command.instance())
                 && !directory.instances().containsKey(command.participant())) {
             directory = directory.withoutExpiredBefore(state.horizon());
+        }
+        if (!directory.hasCapacityFor(command.participant(), command.instance())
+                && state.nodes().level() >= EVICTION_LEVEL) {
+            directory = directory.withoutOldestExpired(command.participant(), state.now());
         }
         if (!directory.hasCapacityFor(command.participant(), command.instance())) {
             return state.rejected(new Rejection.DirectoryFull());

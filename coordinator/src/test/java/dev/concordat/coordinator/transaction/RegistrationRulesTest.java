@@ -73,6 +73,23 @@ class RegistrationRulesTest {
     }
 
     @Test
+    void oldestExpiredLeaseMakesRoomOnlyFromItsFeatureLevelOn() {
+        TestReplica replica = TestReplica.after(register("oldest", URL)).advance(Duration.ofSeconds(1));
+        for (int i = 1; i < InstanceDirectory.MAX_INSTANCES; i++) {
+            replica.apply(register("i" + i, URL));
+        }
+        assertThat(replica.advance(TTL).reject(register("more", URL))).isEqualTo(new Rejection.DirectoryFull());
+
+        replica.apply(new Command.AnnounceNode(new ClusterNode("n1", URL, RegistrationRules.EVICTION_LEVEL, "test")));
+        replica.apply(new Command.RaiseLevel(RegistrationRules.EVICTION_LEVEL, List.of("n1")));
+
+        assertThat(replica.apply(register("more", URL))).isInstanceOf(Reply.Leased.class);
+        assertThat(replica.state().directory().of(BANK))
+                .hasSize(InstanceDirectory.MAX_INSTANCES)
+                .noneMatch(instance -> instance.instance().equals("oldest"));
+    }
+
+    @Test
     void fullDirectoryEvictsDeadParticipants() {
         List<Instance> dead = new ArrayList<>();
         for (int i = 0; i < InstanceDirectory.MAX_PARTICIPANTS; i++) {
