@@ -58,6 +58,10 @@ final class HttpCall {
     NodeResponse finish() throws IOException {
         try {
             return receive(reader == null ? send(connect()) : reader, deadline);
+        } catch (SocketTimeoutException silent) {
+            // Each pooled connection to a dead machine would cost another timeout.
+            pool.closeIdle(request.node());
+            throw silent;
         } finally {
             close();
         }
@@ -79,7 +83,7 @@ final class HttpCall {
     private NodeResponse receive(ResponseReader from, long until) throws IOException {
         readDeadline = until;
         NodeResponse response = from.read();
-        NodeConnection reusable = response.keepAlive() ? connection.getAndSet(null) : null;
+        NodeConnection reusable = response.keepAlive() && !response.isUnavailable() ? connection.getAndSet(null) : null;
         if (reusable != null) {
             pool.release(reusable);
         }

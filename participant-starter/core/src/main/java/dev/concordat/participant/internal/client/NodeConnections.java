@@ -72,6 +72,14 @@ final class NodeConnections {
         return null;
     }
 
+    /** Closes the idle connections to this address. */
+    void closeIdle(Endpoint node) {
+        NodeConnection.Route route = routeTo(node);
+        for (NodeConnection connection = take(route); connection != null; connection = take(route)) {
+            connection.close();
+        }
+    }
+
     /** Returns a connection whose response was read completely. */
     synchronized void release(NodeConnection connection) {
         idle.addFirst(new Idle(connection, System.nanoTime() + MAX_IDLE_NANOS));

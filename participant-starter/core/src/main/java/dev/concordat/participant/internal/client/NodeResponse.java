@@ -14,9 +14,17 @@ import java.util.Map;
  */
 record NodeResponse(int status, Map<String, String> headers, String body, boolean keepAlive) {
 
+    private static final int SERVICE_UNAVAILABLE = 503;
+
     /** Returns the value of a header; empty if it is absent. */
     String header(String name) {
         return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
+    }
+
+    /** Whether the node cannot decide. Behind a TCP balancer, only a new connection can reach another node. */
+    boolean isUnavailable() {
+        return status == SERVICE_UNAVAILABLE
+                && ProblemBody.typeOf(header("Content-Type"), body).endsWith("/unavailable");
     }
 
     RequestResult toResult(URI sender) {

@@ -93,6 +93,20 @@ class HttpCallTest {
         return task;
     }
 
+    @Test
+    void retryUsesANewConnectionAfterTheNodeWasUnavailable() throws Exception {
+        FutureTask<CommitReply> commit = commit(connected(false, client(LONG, node.url())), LONG);
+        String problem = "{\"type\":\"/concordat/problems/unavailable\"}";
+
+        node.readRequest();
+        node.write("HTTP/1.1 503 \r\nContent-Type: application/problem+json\r\nContent-Length: " + problem.length()
+                + "\r\n\r\n" + problem);
+
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        node.accept();
+        respondTo(commit);
+    }
+
     /** Every later attempt fails to connect, which alone would mean that nothing was decided (S23). */
     @ParameterizedTest
     @CsvSource({"false, false, 0", "false, true, 0", "false, false, 45", "true, false, 0"})
