@@ -11,12 +11,17 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -78,6 +83,37 @@ record Jackson3Json(JsonMapper mapper) implements Json {
                 .changeDefaultPropertyInclusion(configured ->
                         JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
                 .build());
+    }
+
+    @Override
+    public Json forChangingClasses() {
+        JsonMapper.Builder copy = mapper.rebuild();
+        return new Jackson3Json(copy.annotationIntrospector(
+                        new AnnotationIntrospectorPair(new IncludeAll(), copy.annotationIntrospector()))
+                .disable(
+                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                .build());
+    }
+
+    @Override
+    public Json withoutGetters() {
+        return new Jackson3Json(mapper.rebuild()
+                .changeDefaultVisibility(visible ->
+                        visible.withGetterVisibility(Visibility.NONE).withIsGetterVisibility(Visibility.NONE))
+                .build());
+    }
+
+    private static final class IncludeAll extends NopAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+            return JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
+        }
     }
 
     private static final class TimestampWriter extends ValueSerializer<Timestamp> {

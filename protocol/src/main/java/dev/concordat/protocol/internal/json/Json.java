@@ -41,6 +41,15 @@ public interface Json {
     /** Returns a copy that includes empty values and fields without a getter, unless they are marked as ignored. */
     Json withAllFields();
 
+    /**
+     * Returns a copy for values that outlive a version of their class. It writes null and empty properties, whatever the
+     * annotations say, and reads a value that has more or fewer properties than its class.
+     */
+    Json forChangingClasses();
+
+    /** Returns a copy that calls only those getters that are annotated. */
+    Json withoutGetters();
+
     /** Serializes a value as UTF-8. */
     default byte[] writeBytes(@Nullable Object value) {
         return write(value).getBytes(StandardCharsets.UTF_8);

@@ -27,6 +27,7 @@ class LinkageTest {
         // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
                         "Jackson3Json",
+                        "Jackson3Json$IncludeAll",
                         "Jackson3Json$TimestampReader",
                         "Jackson3Json$TimestampWriter",
                         "HikariPool$Hikari7",

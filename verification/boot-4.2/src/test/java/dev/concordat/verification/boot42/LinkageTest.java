@@ -18,6 +18,7 @@ class LinkageTest {
         // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
                         "Jackson2Json",
+                        "Jackson2Json$IncludeAll",
                         "Jackson2Json$TimestampReader",
                         "Jackson2Json$TimestampWriter",
                         "AgroalPool",

@@ -2,16 +2,18 @@ package dev.concordat.participant.internal.json;
 
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Converts values to JSON, and rejects those that would not be read back unchanged. Thread-safe. */
+/** Converts values to JSON and back, and rejects those that would change on the way, now or after a deployment. Thread-safe. */
 public final class ExactJson {
 
     /**
@@ -20,15 +22,58 @@ public final class ExactJson {
      */
     private final List<Supplier<Json>> mappers;
 
+    /** The variant of each mapper that writes every property, so that a later reader can tell a null field from a new one. */
+    private final List<Supplier<Json>> explicitMappers;
+
+    /** Writes a value whose getter fails on a new field, or outside the request that stored it. */
+    private final Supplier<Json> fieldMapper;
+
     public ExactJson(Supplier<Json> json) {
         Supplier<Json> exact = SingletonSupplier.of(() -> json.get().withExactTimes())::obtain;
         Supplier<Json> complete = SingletonSupplier.of(() -> exact.get().withAllFields())::obtain;
         this.mappers = List.of(json, exact, complete);
+        this.explicitMappers = mappers.stream()
+                .<Supplier<Json>>map(
+                        mapper -> SingletonSupplier.of(() -> mapper.get().forChangingClasses())::obtain)
+                .toList();
+        this.fieldMapper = SingletonSupplier.of(() -> complete.get().withoutGetters())::obtain;
     }
 
-    /** Reads a text that {@link #write} returned. */
+    /**
+     * Reads a text that {@link #write} returned, possibly for another version of the class.
+     *
+     * @throws IllegalStateException naming the field, if one was renamed or has changed its type
+     */
     public @Nullable Object read(String text, Type type) {
-        return mappers.get(text.length() - text.stripLeading().length()).get().readNullable(text, type);
+        int index = text.length() - text.stripLeading().length();
+        Json json = explicitMappers.get(index).get();
+        Function<String, @Nullable Object> reader = stored -> json.readNullable(stored, type);
+        Function<@Nullable Object, String> writer = value -> {
+            try {
+                return write(json, index, value, type);
+            } catch (JsonException e) {
+                return write(fieldMapper.get(), index, value, type);
+            }
+        };
+        try {
+            Object value = reader.apply(text);
+            Optional<String> change = ClassChanges.find(text.stripLeading(), writer.apply(value), reader, writer);
+            if (change.isPresent()) {
+                throw new IllegalStateException(mismatch(type, change.get()));
+            }
+            return value;
+        } catch (JsonException e) {
+            throw new IllegalStateException(mismatch(type, String.valueOf(e.getMessage())), e);
+        }
+    }
+
+    private static String mismatch(Type type, String problem) {
+        return "a stored value does not fit this version of " + type.getTypeName() + ": " + problem
+                + ". Restore the field, or mark a renamed one with @JsonAlias(\"oldName\")";
+    }
+
+    private static String write(Json json, int index, @Nullable Object value, Type type) {
+        return index == 0 ? json.write(value) : json.write(value, type);
     }
 
     /**
@@ -47,16 +92,19 @@ public final class ExactJson {
         Optional<String> difference = Optional.empty();
         RuntimeException failure = null;
         for (int i = 0; i < mappers.size(); i++) {
-            try {
-                Json json = mappers.get(i).get();
-                Object plain = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
-                String text = i == 0 ? json.write(plain) : json.write(plain, type);
-                difference = difference(json, name, value, json.readNullable(text, type));
-                if (difference.isEmpty()) {
-                    return " ".repeat(i) + text.stripLeading();
+            for (Supplier<Json> writer : List.of(explicitMappers.get(i), mappers.get(i))) {
+                try {
+                    Object plain = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
+                    String text = write(writer.get(), i, plain, type);
+                    // An older starter reads the text with this mapper.
+                    Json json = mappers.get(i).get();
+                    difference = difference(json, name, value, json.readNullable(text, type));
+                    if (difference.isEmpty()) {
+                        return " ".repeat(i) + text.stripLeading();
+                    }
+                } catch (RuntimeException e) {
+                    failure = failure == null ? e : failure;
                 }
-            } catch (RuntimeException e) {
-                failure = failure == null ? e : failure;
             }
         }
         if (difference.isPresent()) {

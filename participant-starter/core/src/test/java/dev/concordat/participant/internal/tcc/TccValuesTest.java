@@ -100,6 +100,8 @@ class TccValuesTest {
 
     /** Has a method for each declared type. */
     interface Tries {
+        Payment charge();
+
         void run(Payment value);
 
         void run(Fluent value);
@@ -183,6 +185,16 @@ class TccValuesTest {
     }
 
     @Test
+    void handlerFailsIfAFieldOfTheResultWasRenamed() throws NoSuchMethodException {
+        Method method = Tries.class.getMethod("charge");
+        TccMethod charge = new TccMethod(
+                "charge", "tries", Tries.class, method, null, method, false, new DefaultTransactionAttribute());
+
+        assertThatThrownBy(() -> values.readResult(charge, "{\"amount\":500}"))
+                .hasMessageContainingAll("amount", "cents");
+    }
+
+    @Test
     void matchesTheElementsOfASetInAnyOrder() {
         assertThat(ValueComparison.difference(
                         "set",
@@ -199,7 +211,7 @@ class TccValuesTest {
 
     private static TccMethod methodFor(Object value) {
         Method method = Stream.of(Tries.class.getMethods())
-                .filter(each -> each.getParameterTypes()[0].isInstance(value))
+                .filter(each -> each.getParameterCount() == 1 && each.getParameterTypes()[0].isInstance(value))
                 .findFirst()
                 .orElseThrow();
         return new TccMethod(

@@ -1,0 +1,227 @@
+package dev.concordat.participant.internal.json;
+
+import dev.concordat.protocol.internal.json.Json;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds stored data that a changed class has lost. It compares the stored JSON with the JSON of the value that was read from it, so it
+ * works with any mapper, annotation and deserializer. Values are counted by field name, because sets may come back in another order.
+ *
+ * <p>A difference is harmless if it comes from an alias or a computed getter. To tell, the document is read again with a probe in that
+ * field: a field that the class reads either rejects the probe or returns it.
+ */
+final class ClassChanges {
+
+    private static final Json DOCUMENTS = Json.wire().withAllFields();
+
+    private static final String PROBE = "concordat-probe";
+    private static final List<Object> INVALID = List.of(List.of(List.of(PROBE, PROBE), PROBE), PROBE);
+
+    private enum Token {
+        NULL,
+        OBJECT,
+        ARRAY
+    }
+
+    /** One value of the stored document, and the means to replace it. */
+    private record Slot(String path, String name, @Nullable Object value, Consumer<@Nullable Object> replace) {}
+
+    private final Function<String, @Nullable Object> reader;
+    private final Function<@Nullable Object, String> writer;
+    private final Map<String, Map<Object, Integer>> stored = new HashMap<>();
+    private final Map<String, Map<Object, Integer>> current = new LinkedHashMap<>();
+
+    /** Objects with the same fields and differences need only one check. */
+    private final Set<List<Object>> checked = new HashSet<>();
+
+    private @Nullable Object document;
+
+    private ClassChanges(Function<String, @Nullable Object> reader, Function<@Nullable Object, String> writer) {
+        this.reader = reader;
+        this.writer = writer;
+    }
+
+    /** Describes the first renamed or retyped field. It omits the values, which may be personal data. */
+    static Optional<String> find(
+            String storedText,
+            String currentText,
+            Function<String, @Nullable Object> reader,
+            Function<@Nullable Object, String> writer) {
+        return storedText.equals(currentText)
+                ? Optional.empty()
+                : new ClassChanges(reader, writer).compare(storedText, currentText);
+    }
+
+    private Optional<String> compare(String storedText, String currentText) {
+        document = DOCUMENTS.readNullable(storedText, Object.class);
+        count(stored, "", document);
+        count(current, "", DOCUMENTS.readNullable(currentText, Object.class));
+        return check(List.of(new Slot("$", "", document, value -> document = value)), null);
+    }
+
+    private static void count(Map<String, Map<Object, Integer>> counts, String name, @Nullable Object value) {
+        counts.computeIfAbsent(name, key -> new HashMap<>()).merge(token(value), 1, Integer::sum);
+        slots(new Slot("", name, value, ignored -> {})).forEach(slot -> count(counts, slot.name(), slot.value()));
+    }
+
+    /** Checks the fields of one object, or the elements of one array, and then their contents. */
+    private Optional<String> check(List<Slot> slots, @Nullable Map<String, @Nullable Object> object) {
+        List<Slot> lost = slots.stream()
+                .filter(slot -> exceeds(stored, current, slot.name(), token(slot.value())))
+                .toList();
+        List<String> names = lost.stream().map(Slot::name).distinct().toList();
+        if (!lost.isEmpty() && checked.add(List.of(names, object == null ? Set.of() : Set.copyOf(object.keySet())))) {
+            Optional<String> change =
+                    findRetyped(lost).or(() -> object == null ? Optional.empty() : findRenamed(lost, object));
+            if (change.isPresent()) {
+                return change;
+            }
+        }
+        return slots.stream()
+                .flatMap(slot -> check(slots(slot), fields(slot.value())).stream())
+                .findFirst();
+    }
+
+    private Optional<String> findRetyped(List<Slot> lost) {
+        Set<String> seen = new HashSet<>();
+        return lost.stream()
+                .filter(slot -> seen.add(slot.name()) && surplus(slot.name()) <= 0 && isConverted(slot) && isRead(slot))
+                .map(slot -> "the field " + slot.path() + " has another type or cannot hold its stored value")
+                .findFirst();
+    }
+
+    private Optional<String> findRenamed(List<Slot> lost, Map<String, @Nullable Object> object) {
+        List<Slot> gone = lost.stream().filter(slot -> surplus(slot.name()) > 0).toList();
+        List<String> unknown =
+                gone.stream().filter(slot -> !isRead(slot)).map(Slot::path).toList();
+        if (unknown.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> missing = current.keySet().stream()
+                .filter(name -> surplus(name) < 0 && !object.containsKey(name) && isRead(name, object))
+                .toList();
+        // Each of the other fields that are gone has filled a missing one, as its alias.
+        return missing.size() > gone.size() - unknown.size()
+                ? Optional.of(
+                        "it has the unknown " + String.join(", ", unknown) + " and lacks " + String.join(", ", missing))
+                : Optional.empty();
+    }
+
+    /** Whether one of the values that are new under the slot's name is a lossy conversion of its value. */
+    private boolean isConverted(Slot slot) {
+        Object token = token(slot.value());
+        List<Object> gained = current.getOrDefault(slot.name(), Map.of()).keySet().stream()
+                .filter(each -> exceeds(current, stored, slot.name(), each))
+                .toList();
+        if (token == Token.NULL) {
+            return gained.contains(false) || gained.contains(BigDecimal.ZERO);
+        }
+        if (gained.contains(Token.NULL)) {
+            return true;
+        }
+        // An object and its id replace each other under @JsonIdentityInfo. Any other such conversion needs an explicit
+        // creator.
+        if (token == Token.OBJECT || gained.contains(Token.OBJECT)) {
+            return gained.contains(Token.ARRAY);
+        }
+        if (token == Token.ARRAY || gained.stream().noneMatch(token.getClass()::isInstance)) {
+            return true;
+        }
+        if (token instanceof BigDecimal number) {
+            return number.scale() > 0
+                    || gained.stream()
+                            .anyMatch(each ->
+                                    each instanceof BigDecimal other && other.floatValue() == number.floatValue());
+        }
+        // A time was cut to a date, or an unknown constant became the default. Another format of the same value is no
+        // loss.
+        return token instanceof String text
+                && (gained.stream().anyMatch(each -> each instanceof String other && text.startsWith(other))
+                        || isSwallowed(slot, PROBE));
+    }
+
+    private boolean isRead(Slot slot) {
+        return !isSwallowed(slot, INVALID);
+    }
+
+    private boolean isRead(String name, Map<String, @Nullable Object> object) {
+        boolean read = isRead(new Slot("", name, null, value -> object.put(name, value)));
+        object.remove(name);
+        return read;
+    }
+
+    /** Whether the class neither rejects nor keeps the probe. */
+    private boolean isSwallowed(Slot slot, Object probe) {
+        slot.replace().accept(probe);
+        try {
+            return !writer.apply(reader.apply(DOCUMENTS.write(document))).contains(PROBE);
+        } catch (RuntimeException rejected) {
+            return false;
+        } finally {
+            slot.replace().accept(slot.value());
+        }
+    }
+
+    /** Returns how many more fields of this name were stored than the value has. */
+    private int surplus(String name) {
+        return total(stored, name) - total(current, name);
+    }
+
+    private static int total(Map<String, Map<Object, Integer>> counts, String name) {
+        return counts.getOrDefault(name, Map.of()).values().stream().reduce(0, Integer::sum);
+    }
+
+    private static boolean exceeds(
+            Map<String, Map<Object, Integer>> counts,
+            Map<String, Map<Object, Integer>> others,
+            String name,
+            Object token) {
+        return counts.getOrDefault(name, Map.of()).getOrDefault(token, 0)
+                > others.getOrDefault(name, Map.of()).getOrDefault(token, 0);
+    }
+
+    private static Object token(@Nullable Object value) {
+        if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+            return new BigDecimal(value.toString()).stripTrailingZeros();
+        }
+        return value == null
+                ? Token.NULL
+                : value instanceof Map ? Token.OBJECT : value instanceof List ? Token.ARRAY : value;
+    }
+
+    @SuppressWarnings("unchecked") // A parsed document has mutable maps and lists of any value.
+    private static List<Slot> slots(Slot parent) {
+        List<Slot> slots = new ArrayList<>();
+        Map<String, @Nullable Object> object = fields(parent.value());
+        if (object != null) {
+            object.forEach((name, value) ->
+                    slots.add(new Slot(parent.path() + "." + name, name, value, other -> object.put(name, other))));
+        } else if (parent.value() instanceof List<?> list) {
+            List<@Nullable Object> elements = (List<@Nullable Object>) list;
+            IntStream.range(0, elements.size())
+                    .forEach(i -> slots.add(new Slot(
+                            parent.path() + "[*]",
+                            parent.name() + "[*]",
+                            elements.get(i),
+                            other -> elements.set(i, other))));
+        }
+        return slots;
+    }
+
+    @SuppressWarnings("unchecked") // A parsed document has mutable maps and lists of any value.
+    private static @Nullable Map<String, @Nullable Object> fields(@Nullable Object value) {
+        return value instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : null;
+    }
+}

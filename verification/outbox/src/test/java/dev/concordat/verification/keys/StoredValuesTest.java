@@ -1,0 +1,239 @@
+package dev.concordat.verification.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import dev.concordat.participant.internal.json.ExactJson;
+import dev.concordat.protocol.internal.json.Json;
+import java.lang.reflect.Constructor;
+import java.time.LocalDate;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.BeanUtils;
+import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
+
+/** Reads the values of keys, TCC branches and saga steps after a deployment. This module has both versions of Jackson. */
+@ParameterizedClass
+@MethodSource("mappers")
+class StoredValuesTest {
+
+    private final ExactJson json;
+
+    StoredValuesTest(Json mapper) {
+        json = new ExactJson(() -> mapper);
+    }
+
+    static Stream<Arguments> mappers() throws ClassNotFoundException {
+        return Stream.of(
+                adapter(
+                        "Jackson2Json",
+                        com.fasterxml.jackson.databind.json.JsonMapper.builder()
+                                .findAndAddModules()
+                                .disable(
+                                        com.fasterxml.jackson.databind.DeserializationFeature
+                                                .FAIL_ON_UNKNOWN_PROPERTIES)
+                                .build()),
+                adapter(
+                        "Jackson2Json",
+                        com.fasterxml.jackson.databind.json.JsonMapper.builder()
+                                .findAndAddModules()
+                                .disable(com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                                .build()),
+                adapter("Jackson3Json", new tools.jackson.databind.json.JsonMapper()),
+                adapter(
+                        "Jackson3Json",
+                        tools.jackson.databind.json.JsonMapper.builder()
+                                .enable(tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                                .build()));
+    }
+
+    private static Arguments adapter(String name, Object mapper) throws ClassNotFoundException {
+        Constructor<?> constructor =
+                Class.forName(Json.class.getPackageName() + "." + name).getDeclaredConstructors()[0];
+        return Arguments.argumentSet(name, BeanUtils.instantiateClass(constructor, mapper));
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Charge(@Nullable String chargeId, int cents) {}
+
+    record Aliased(@JsonAlias("id") String chargeId, int cents) {}
+
+    record Booking(List<Charge> charges, Map<String, Charge> refunds) {}
+
+    record Wrapper(@JsonAlias("old") Charge charge) {}
+
+    enum Status {
+        @JsonAlias("SETTLED")
+        PAID,
+        @JsonEnumDefaultValue
+        UNKNOWN
+    }
+
+    record Defaulted(
+            @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+            Status status) {}
+
+    record Nulled(
+            @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+            Status status) {}
+
+    record Tags(
+            @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+            List<String> tags) {}
+
+    record Payment(Status status, LocalDate day) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Card.class, name = "card"),
+        @JsonSubTypes.Type(value = Cash.class, name = "cash")
+    })
+    interface Means {}
+
+    record Card(String token) implements Means {}
+
+    record Cash(String id) implements Means {}
+
+    record Mixed(List<Means> means) {}
+
+    public static class Computed {
+        public int cents;
+        public boolean express;
+
+        public String getTrace() {
+            return UUID.randomUUID().toString();
+        }
+
+        public long getNow() {
+            return System.nanoTime();
+        }
+    }
+
+    record Linked(@Nullable String chargeId, int cents) {
+        public String getLink() {
+            return ServletUriComponentsBuilder.fromCurrentRequest().toUriString();
+        }
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    public static class Person {
+        public double height;
+        public @Nullable Person partner;
+        public Set<Person> friends = new HashSet<>();
+    }
+
+    private static Arguments stored(String text, Class<?> type, Object expected) {
+        return Arguments.of(text.replace('\'', '"'), type, expected);
+    }
+
+    static Stream<Arguments> incompatible() {
+        return Stream.of(
+                stored("{'id':'c1','cents':5}", Charge.class, "unknown $.id and lacks chargeId"),
+                stored("  {'id':'c1','cents':5}", Charge.class, "unknown $.id and lacks chargeId"),
+                stored("{'chargeId':'c1','amount':0}", Charge.class, "unknown $.amount and lacks cents"),
+                stored("{'charges':[{'id':'c1','cents':5}],'refunds':{}}", Booking.class, "$.charges[*].id"),
+                stored("{'charges':[],'refunds':{'a':{'id':'c1','cents':5}}}", Booking.class, "$.refunds.a.id"),
+                stored("{'old':{'id':'c1','cents':5}}", Wrapper.class, "$.old.id"),
+                stored("{'id':'c1','amount':5}", Aliased.class, "$.amount"),
+                stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'b'}]}", Mixed.class, "lacks token"),
+                stored("{'chargeId':7,'cents':5}", Charge.class, "$.chargeId has another type"),
+                stored("{'chargeId':true,'cents':5}", Charge.class, "$.chargeId has another type"),
+                stored("{'chargeId':'c1','cents':'5'}", Charge.class, "$.cents has another type"),
+                stored("{'chargeId':'c1','cents':5.5}", Charge.class, "$.cents has another type"),
+                stored("{'chargeId':'c1','cents':null}", Charge.class, "$.cents has another type"),
+                stored("{'chargeId':{},'cents':5}", Charge.class, "chargeId"),
+                stored("{'status':'OPEN'}", Defaulted.class, "$.status"),
+                stored("{'status':'OPEN'}", Nulled.class, "$.status"),
+                stored("{'status':1}", Nulled.class, "$.status"),
+                stored("{'tags':'a'}", Tags.class, "$.tags"),
+                stored("{'status':'PAID','day':'2026-01-01T10:00:00'}", Payment.class, "day"),
+                stored("{'id':'c1','cents':5,'link':'/1'}", Linked.class, "lacks chargeId"),
+                stored("'5'", Long.class, "$ has another type"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("incompatible")
+    void renamedOrRetypedFieldFailsByName(String text, Class<?> type, String problem) {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> json.read(text, type))
+                .withMessageContaining(problem);
+    }
+
+    static Stream<Arguments> compatible() {
+        return Stream.of(
+                stored("{'chargeId':'c1'}", Charge.class, new Charge("c1", 0)),
+                stored("{'cents':5}", Charge.class, new Charge(null, 5)),
+                stored("{'chargeId':'c1','cents':5,'removed':{'a':[1]}}", Aliased.class, new Aliased("c1", 5)),
+                stored("{'id':'c1','cents':5}", Aliased.class, new Aliased("c1", 5)),
+                stored("{'id':'c1'}", Aliased.class, new Aliased("c1", 0)),
+                stored("{'id':'c1','cents':5,'removed':1}", Aliased.class, new Aliased("c1", 5)),
+                stored(
+                        "{'charges':[{'cents':5}],'refunds':{},'removed':1}",
+                        Booking.class,
+                        new Booking(List.of(new Charge(null, 5)), Map.of())),
+                stored("{'chargeId':'c1','cents':5,'link':'/1'}", Linked.class, new Linked("c1", 5)),
+                stored("{'status':'SETTLED'}", Settled.class, new Settled(Status.PAID)));
+    }
+
+    record Settled(Status status) {}
+
+    @ParameterizedTest
+    @MethodSource("compatible")
+    void addedRemovedOrAliasedFieldReads(String text, Class<?> type, Object expected) {
+        assertThat(json.read(text, type)).isEqualTo(expected);
+    }
+
+    private String write(Object value) {
+        return json.write(value, value.getClass(), "value", "later", IllegalArgumentException::new);
+    }
+
+    @Test
+    void omittedNullIsNotTakenForANewField() {
+        String withRemovedField = write(new Charge(null, 5)).replace("}", ",\"removed\":1}");
+
+        assertThat(json.read(withRemovedField, Charge.class)).isEqualTo(new Charge(null, 5));
+    }
+
+    @Test
+    void computedPropertiesMayChange() {
+        assertThat(json.read("{\"cents\":5,\"trace\":\"a\",\"now\":1}", Computed.class))
+                .hasFieldOrPropertyWithValue("cents", 5);
+        assertThat(json.read("{\"cents\":5,\"express\":true,\"removed\":1}", Computed.class))
+                .hasFieldOrPropertyWithValue("cents", 5);
+    }
+
+    @Test
+    void setsOfObjectsWithIdsMayComeBackInAnotherOrder() {
+        List<Person> people = Stream.generate(Person::new).limit(6).toList();
+        IntStream.range(0, people.size()).forEach(i -> {
+            people.get(i).height = i + 0.5;
+            people.get(i).partner = i % 2 == 0 ? people.get(i + 1) : null;
+            people.get(i).friends.addAll(people);
+        });
+        String text = write(people.get(0));
+
+        assertThat(Stream.generate(() -> json.read(text, Person.class)).limit(20))
+                .allSatisfy(copy -> assertThat(copy).hasFieldOrPropertyWithValue("height", 0.5));
+    }
+}
