@@ -174,7 +174,7 @@ public record GlobalTransactionOptions(
 
     /**
      * Returns a copy with the given idempotency key, which is a value, not an expression. All transactions with the
-     * same {@link #name()} share their keys, as do all without a name.
+     * same {@link #name()} share their keys. Without a name, a key that another callback has used is rejected.
      *
      * @throws InvalidIdempotencyKeyException if the key is null, blank or longer than 255 characters
      */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an earlier call with the same idempotency key has committed, but its result cannot be returned: it threw
- * an exception that does not abort, or the result type has changed. Retrying does not help.
+ * an exception that does not abort, or the result's class has changed. Retrying helps only once that class is fixed.
  */
 public class ResultUnavailableException extends GlobalTransactionException {
 

@@ -86,7 +86,8 @@ abstract class IdempotencyCases {
 
     private final String key = UUID.randomUUID().toString();
     private final Request request = new Request(key, 10);
-    private final GlobalTransactionOptions once = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey(key);
+    private final GlobalTransactionOptions once =
+            GlobalTransactionOptions.DEFAULTS.withName("once").withIdempotencyKey(key);
     private final GlobalTransactionOptions longSaga = once.withSaga().withTimeout(Duration.ofDays(30));
     private final AtomicInteger runs = new AtomicInteger();
 
@@ -429,6 +430,19 @@ abstract class IdempotencyCases {
     }
 
     @Test
+    void exceptionAfterOnlyReadsLeavesTheKeyFree() {
+        assertThatThrownBy(() -> template.execute(once, tx -> {
+                    work.readOnly(() -> jdbc.queryForList("select run from payments"));
+                    work.local(() -> {});
+                    throw new IOException("unavailable");
+                }))
+                .isInstanceOf(IOException.class);
+
+        template.execute(once, tx -> book());
+        assertBooked(1);
+    }
+
+    @Test
     void replaysFuturesAndResponses() {
         assertThat(payments.respond(key, this::book).join())
                 .isEqualTo(payments.respond(key, this::book).join());
@@ -476,7 +490,10 @@ abstract class IdempotencyCases {
 
         assertThat(responses).allSatisfy(response -> {
             Map<String, String> headers = Map.of("idempotency-key", key + runs.incrementAndGet());
-            payments.post(headers, request, () -> response);
+            payments.post(headers, request, () -> {
+                book();
+                return response;
+            });
             assertThat(payments.post(headers, request, () -> ResponseEntity.ok("ran again")))
                     .isEqualTo(response);
         });
@@ -620,7 +637,7 @@ abstract class IdempotencyCases {
                 "update concordat_idempotency set created_at = created_at - interval '6' day where idempotency_key = ?",
                 key);
         jdbc.update(
-                "update concordat_idempotency set created_at = created_at - interval '2' day where idempotency_key = ? and operation <> ''",
+                "update concordat_idempotency set created_at = created_at - interval '2' day where idempotency_key = ? and operation <> 'once'",
                 key);
         KeyDatabase restarted =
                 new KeyDatabase(beans, new ParticipantName("shop"), beans.getBean(IdempotencyProperties.class), false);

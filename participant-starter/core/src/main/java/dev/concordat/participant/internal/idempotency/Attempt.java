@@ -6,6 +6,7 @@ import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.initiator.KeyedTransactions;
 import dev.concordat.participant.internal.initiator.RollbackRules;
 import dev.concordat.protocol.AbortReason;
@@ -29,6 +30,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     private final StoredResults results;
     private final boolean onePhase;
     private @Nullable String onePhaseResult;
+    private boolean failedWithoutWork;
 
     /** Replaced by the scope of the saga if the call resumes one. */
     private BranchScope scope;
@@ -50,7 +52,9 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             throws E {
         try {
             T result = steps.run(scope, transaction -> executeAndStore(options, callback, transaction));
-            if (onePhaseResult != null) {
+            if (failedWithoutWork) {
+                releaseAfterErrorResult();
+            } else if (onePhaseResult != null) {
                 commitInOnePhase(onePhaseResult);
             } else if (scope.saga().isPresent()) {
                 publish();
@@ -68,7 +72,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     /** Returns the result of the transaction that has committed. */
     @SuppressWarnings({"unchecked", "NullAway"}) // The same operation returned this value, null included.
     T replay(KeyTable.Row row) {
-        call.requireSameArguments(row);
+        call.requireRepeatOf(row);
         return (T) results.read(row.transaction(), Objects.requireNonNull(row.result()));
     }
 
@@ -78,13 +82,14 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             @Nullable GlobalTransaction transaction)
             throws E {
         scope = BranchScope.current().orElseThrow();
+        boolean hadErrorStatus = Failures.hasErrorStatus(options.idempotencyArguments());
         T result;
         try {
             result = callback.execute(transaction);
         } catch (Throwable thrown) {
-            if (!RollbackRules.aborts(scope, options, thrown)) {
+            if (!RollbackRules.aborts(scope, options, thrown) && !endsWithoutWork(options)) {
                 try {
-                    store(() -> StoredResults.writeException(thrown), false);
+                    store(() -> StoredResults.writeException(thrown, call.request()), false);
                 } catch (RuntimeException e) {
                     e.addSuppressed(thrown);
                     throw e;
@@ -92,12 +97,60 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             }
             throw thrown;
         }
-        store(() -> results.write(scope.transaction(), result), onePhase);
+        if (mayCommit()) {
+            boolean failed = Failures.isFailure(results.valueOf(result))
+                    || (!hadErrorStatus && Failures.hasErrorStatus(options.idempotencyArguments()));
+            failedWithoutWork = failed && endsWithoutWork(options);
+        }
+        if (!failedWithoutWork) {
+            store(() -> results.write(scope.transaction(), result, call.request()), onePhase);
+        }
         return result;
     }
 
+    private boolean mayCommit() {
+        return !scope.timeLeft().isZero() && scope.branches().rollbackCause().isEmpty();
+    }
+
+    /** Returns whether the transaction has nothing to commit, and then keeps it that way, because it ends without its key. */
+    private boolean endsWithoutWork(GlobalTransactionOptions options) {
+        boolean commitsEarlierSteps = options.resume() != null
+                && scope.saga().filter(SagaContext::isSuspensionRequested).isEmpty();
+        if (commitsEarlierSteps || scope.branches().workCount() > 0) {
+            return false;
+        }
+        BranchScope.Binding unbound = BranchScope.bindNone();
+        try {
+            scope.tasks().awaitAll();
+        } finally {
+            unbound.close();
+        }
+        if (scope.branches().workCount() > 0) {
+            return false;
+        }
+        scope.branches().seal();
+        if (scope.branches().workCount() > 0) {
+            scope.branches()
+                    .setRollbackOnly(
+                            AbortReason.REQUESTED.wireName(), "another thread wrote after the call had failed");
+        }
+        return true;
+    }
+
+    /** The caller must get the call's own result. */
+    private void releaseAfterErrorResult() {
+        try {
+            table.release(call, claimant);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "Could not free the idempotency key of a failed call. It is free after the call's timeout, transaction={}",
+                    claimant,
+                    e);
+        }
+    }
+
     private void store(Supplier<String> result, boolean allowOnePhase) {
-        if (scope.timeLeft().isZero() || scope.branches().rollbackCause().isPresent()) {
+        if (!mayCommit()) {
             return;
         }
         try {

@@ -1,49 +1,81 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.json.ValueComparison;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.sql.Timestamp;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Calendar;
-import java.util.Collection;
-import java.util.Date;
 import java.util.HexFormat;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
- * Hashes arguments by their data, equally in every process. It reads fields, because JSON omits write-only properties
- * and lists sets in any order. The hashes are stored, so they must not change between releases.
+ * The hashes of a call's arguments, which are equal in every process. They are stored, so neither format may change.
+ *
+ * <p>The first format is in the column {@code arguments_hash}, where older starters compare it. It cannot describe an entity or a
+ * cycle in linear time, and includes fields with default values. The second one is stored with the result, and decides if it is there.
  */
 final class Fingerprint {
 
-    private static final String ABSENT = "";
-    private static final int MAX_DEPTH = 100;
-    private static final int MAX_VALUES = 5_000_000;
+    private static final int MAX_ADDED_FIELDS = 8;
 
-    /** The objects from the argument to the current value, with their depths. */
-    private final IdentityHashMap<Object, Integer> path = new IdentityHashMap<>();
+    private final List<@Nullable Object> arguments;
+    private final Entities entities;
+    private final String hash;
+    private final @Nullable String firstFormat;
+    private final boolean hasNewEntity;
 
-    private int visited;
+    Fingerprint(List<@Nullable Object> arguments, Entities entities) {
+        this.arguments = arguments;
+        this.entities = entities;
+        ValueGraph graph = new ValueGraph(arguments, entities, false);
+        this.hash = graph.hash(field -> true);
+        this.hasNewEntity = graph.hasNewEntity();
+        ValueGraph first = new ValueGraph(arguments, entities, true);
+        this.firstFormat = first.fitsFirstFormat() ? first.hash(field -> false) : null;
+    }
 
-    private Fingerprint() {}
+    /** Returns the value for the column {@code arguments_hash}. */
+    String column() {
+        return firstFormat == null ? hash : firstFormat;
+    }
 
-    static String of(List<@Nullable Object> arguments) {
-        return new Fingerprint().describe(arguments);
+    /** Returns the hashes to store with the result. A retry may pass the very entity that the call has given its id. */
+    List<String> afterCall() {
+        return hasNewEntity
+                ? List.of(hash, new ValueGraph(arguments, entities, false).hash(field -> true))
+                : List.of(hash);
+    }
+
+    boolean matches(List<String> stored) {
+        return stored.contains(hash);
+    }
+
+    /** Compares with the row of a running call or of an older starter. Arguments that the column cannot describe match. */
+    boolean matchesColumn(String stored) {
+        if (firstFormat == null || firstFormat.equals(stored)) {
+            return true;
+        }
+        // A deployment may have added any of the fields that have their default value.
+        ValueGraph graph = new ValueGraph(arguments, entities, true);
+        Set<Field> defaults = new LinkedHashSet<>();
+        String withoutDefaults = graph.hash(field -> {
+            defaults.add(field);
+            return true;
+        });
+        List<Field> fields = new ArrayList<>(defaults);
+        if (withoutDefaults.equals(stored)) {
+            return true;
+        }
+        return fields.size() > MAX_ADDED_FIELDS
+                ? fields.stream().anyMatch(added -> graph.hash(added::equals).equals(stored))
+                : IntStream.range(1, 1 << fields.size())
+                        .anyMatch(added -> graph.hash(field -> (added & (1 << fields.indexOf(field))) != 0)
+                                .equals(stored));
     }
 
     /** Returns the SHA-256 hash of the parts and their lengths. */
@@ -57,104 +89,17 @@ final class Fingerprint {
         return HexFormat.of().formatHex(digest.digest());
     }
 
+    static String hash(ByteBuffer bytes) {
+        MessageDigest digest = sha256();
+        digest.update(bytes.duplicate());
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
     private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every JVM has SHA-256", e);
         }
-    }
-
-    private String describe(@Nullable Object argument) {
-        Object value = Payloads.of(argument);
-        if (value == null) {
-            return ABSENT;
-        }
-        if (++visited > MAX_VALUES || path.size() > MAX_DEPTH) {
-            throw new IllegalArgumentException(
-                    "The arguments of a call with an idempotency key are too large or too deeply nested to compare, at a "
-                            + value.getClass().getName() + ". Pass ids, records or other plain values");
-        }
-        Integer ancestor = path.putIfAbsent(value, path.size());
-        if (ancestor != null) {
-            return "^" + ancestor;
-        }
-        String description = describeContent(value);
-        path.remove(value);
-        return description;
-    }
-
-    private String describeContent(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return hash(map.entrySet().stream().map(this::describe).sorted());
-        }
-        if (value instanceof Map.Entry<?, ?> entry) {
-            return hash(Stream.of(describe(entry.getKey()), describe(entry.getValue())));
-        }
-        if (value instanceof Collection<?> elements) {
-            Stream<String> parts = elements.stream().map(this::describe);
-            return hash(value instanceof Set ? parts.sorted() : parts);
-        }
-        if (value instanceof ByteBuffer buffer) {
-            MessageDigest digest = sha256();
-            digest.update(buffer.duplicate());
-            return HexFormat.of().formatHex(digest.digest());
-        }
-        if (value.getClass().isArray()) {
-            return describeContent(
-                    value instanceof byte[] bytes
-                            ? ByteBuffer.wrap(bytes)
-                            : Arrays.asList(ObjectUtils.toObjectArray(value)));
-        }
-        if (value instanceof Enum<?> constant) {
-            return "=" + constant.name();
-        }
-        if (value instanceof CharSequence) {
-            return "'" + value;
-        }
-        return ValueComparison.isJdkClass(value.getClass()) ? describeJdkValue(value) : describeFields(value);
-    }
-
-    /** A JDK class without {@code equals}, such as a stream or a latch, is not a value. */
-    @SuppressWarnings("JavaUtilDate") // The text of a Date has no milliseconds and depends on the time zone.
-    private static String describeJdkValue(Object value) {
-        if (value instanceof BigDecimal number) {
-            return "=" + number.stripTrailingZeros();
-        }
-        if (value instanceof Date date) {
-            return "=" + (date instanceof Timestamp exact ? exact.toInstant() : Instant.ofEpochMilli(date.getTime()));
-        }
-        if (value instanceof Calendar calendar) {
-            return "=" + calendar.toInstant();
-        }
-        return value instanceof Class
-                        || ClassUtils.getMethod(value.getClass(), "equals", Object.class)
-                                        .getDeclaringClass()
-                                != Object.class
-                ? "=" + value
-                : ABSENT;
-    }
-
-    /** Omits null fields, so that a class can get a new optional field while its keys are retained. */
-    private String describeFields(Object value) {
-        List<String> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(
-                value.getClass(),
-                field -> {
-                    String description = describe(field.get(value));
-                    if (!description.equals(ABSENT)) {
-                        fields.add(field.getName() + ":" + description);
-                    }
-                },
-                field -> !isCache(field) && ValueComparison.holdsData(field));
-        return hash(Stream.concat(
-                Stream.of(value.getClass().getSimpleName()), fields.stream().sorted()));
-    }
-
-    private static boolean isCache(Field field) {
-        return Modifier.isTransient(field.getModifiers())
-                || (field.getType() == int.class
-                        && !Modifier.isFinal(field.getModifiers())
-                        && field.getName().matches("(?i)_?(cached)?hash(code)?"));
     }
 }

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.initiator.KeyedTransactions;
 import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
@@ -25,6 +26,8 @@ public final class IdempotentTransactions implements KeyedTransactions {
 
     private final KeyDatabase database;
     private final ExactJson json;
+    private final Entities entities;
+    private final Origins origins;
     private final @Nullable Duration maxWait;
     private final boolean onePhase;
 
@@ -37,6 +40,8 @@ public final class IdempotentTransactions implements KeyedTransactions {
         }
         this.database = database;
         this.json = json;
+        this.entities = new Entities(database.beans());
+        this.origins = new Origins(database.beans());
         this.maxWait = maxWait;
         this.onePhase = onePhase;
     }
@@ -44,12 +49,18 @@ public final class IdempotentTransactions implements KeyedTransactions {
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Steps<T, E> steps) throws E {
-        KeyedCall call = KeyedCall.of(options);
+        KeyedCall call = new KeyedCall(
+                Objects.requireNonNullElse(options.name(), ""),
+                Objects.requireNonNull(options.idempotencyKey()),
+                new Fingerprint(options.idempotencyArguments(), entities),
+                origins.of(options, callback),
+                origins);
         KeyTable table = database.store();
         StoredResults results = new StoredResults(
                 json,
-                callback instanceof TypedCallback<T, E> typed ? typed.resultType() : null,
-                database.classLoader());
+                entities,
+                callback instanceof TypedCallback<T, E> typed ? typed.key().resultType() : null,
+                database.beans().getBeanClassLoader());
         boolean saga = options.saga() || options.resume() != null;
         Duration waitLimit = saga && maxWait == null ? DEFAULT_SAGA_WAIT : maxWait;
         long start = System.nanoTime();
@@ -73,7 +84,7 @@ public final class IdempotentTransactions implements KeyedTransactions {
                     throw new CannotAcquireLockException(
                             "Could not claim the idempotency key, because its row is locked. Retry with the same key");
                 }
-                call.requireSameArguments(row);
+                call.requireRepeatOf(row);
                 throw new IdempotencyKeyInUseException(row.transaction(), call.operation());
             }
         }

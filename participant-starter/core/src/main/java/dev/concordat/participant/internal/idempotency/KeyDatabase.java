@@ -75,10 +75,8 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
         }
     }
 
-    /** Returns the loader of the classes that stored results name. */
-    @Nullable
-    ClassLoader classLoader() {
-        return beans.getBeanClassLoader();
+    ConfigurableListableBeanFactory beans() {
+        return beans;
     }
 
     /** Deletes the keys of all finished calls, for tests. */

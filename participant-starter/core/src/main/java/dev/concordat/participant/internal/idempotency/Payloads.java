@@ -1,33 +1,57 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.context.PersistenceContexts;
+import java.io.ByteArrayInputStream;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
- * Extracts the data from the framework objects that listeners and controllers receive. Offsets, channels and sessions
+ * Extracts the data from wrappers and from the framework objects that listeners and controllers receive. Offsets, channels and sessions
  * differ between deliveries of one request. Types are matched by name, because their libraries are optional.
  */
 final class Payloads {
 
-    private static final Map<String, String> ACCESSORS = Map.of(
-            "org.springframework.messaging.Message", "getPayload",
-            "org.apache.kafka.clients.consumer.ConsumerRecord", "value",
-            "org.springframework.amqp.core.Message", "getBody",
-            "jakarta.jms.TextMessage", "getText",
-            "org.springframework.http.HttpEntity", "getBody",
-            "org.springframework.web.multipart.MultipartFile", "getBytes",
-            "java.security.Principal", "getName",
-            "org.springframework.security.oauth2.jwt.Jwt", "getSubject",
-            "com.google.protobuf.MessageLite", "toByteArray",
-            "org.apache.avro.generic.GenericContainer", "toString");
+    private interface Extractor {
+        @Nullable
+        Object extract(Class<?> type, Object value) throws ReflectiveOperationException;
+    }
+
+    /** The first matching rule applies. See {@link Fingerprint} for the formats. */
+    private record Rule(String type, boolean inFirstFormat, Extractor extractor) {}
+
+    private static final List<Rule> RULES = List.of(
+            new Rule("java.util.Optional", true, (type, value) -> ((Optional<?>) value).orElse(null)),
+            new Rule(
+                    AtomicReference.class.getName(),
+                    false,
+                    (type, value) -> Collections.singletonList(((AtomicReference<?>) value).get())),
+            new Rule("java.io.ByteArrayInputStream", false, (type, value) -> peek((ByteArrayInputStream) value)),
+            new Rule("org.springframework.messaging.Message", true, getter("getPayload")),
+            new Rule("org.apache.kafka.clients.consumer.ConsumerRecord", true, getter("value")),
+            new Rule("org.apache.kafka.clients.consumer.ConsumerRecords", false, (type, value) -> elements(value)),
+            new Rule("org.springframework.amqp.core.Message", true, getter("getBody")),
+            new Rule("com.rabbitmq.client.Delivery", false, getter("getBody")),
+            new Rule("jakarta.jms.TextMessage", true, getter("getText")),
+            new Rule("jakarta.jms.Message", false, (type, value) -> type.getMethod("getBody", Class.class)
+                    .invoke(value, Object.class)),
+            new Rule("org.springframework.http.HttpEntity", true, getter("getBody")),
+            new Rule("org.springframework.web.multipart.MultipartFile", true, getter("getBytes")),
+            new Rule("java.security.Principal", true, getter("getName")),
+            new Rule("org.springframework.security.oauth2.jwt.Jwt", true, getter("getSubject")),
+            new Rule("com.google.common.collect.Multimap", false, getter("asMap")),
+            new Rule("com.google.common.collect.Table", false, getter("rowMap")),
+            new Rule("com.google.protobuf.MessageLite", false, Payloads::sortedProtobuf),
+            new Rule("com.google.protobuf.MessageLite", true, getter("toByteArray")),
+            new Rule("org.apache.avro.generic.IndexedRecord", false, Payloads::avroFields),
+            new Rule("org.apache.avro.generic.GenericArray", false, (type, value) -> elements(value)),
+            new Rule("org.apache.avro.generic.GenericContainer", true, (type, value) -> value.toString()));
 
     private static final List<String> IGNORED = List.of(
             "jakarta.jms.",
@@ -44,43 +68,91 @@ final class Payloads {
             "org.springframework.web.context.",
             "org.springframework.web.util.UriBuilder");
 
-    private static final ClassValue<Extractor> EXTRACTORS = new ClassValue<>() {
+    private record Match(Rule rule, Class<?> type) {}
+
+    private record Matches(List<Match> rules, boolean ignored) {}
+
+    private static final ClassValue<Matches> MATCHES = new ClassValue<>() {
         @Override
-        protected Extractor computeValue(Class<?> type) {
-            List<Class<?>> types = supertypes(type).toList();
-            for (Class<?> each : types) {
-                String accessor = ACCESSORS.get(each.getName());
-                if (accessor != null) {
-                    Method method = ClassUtils.getMethod(accessor.equals("toString") ? Object.class : each, accessor);
-                    return value -> of(ReflectionUtils.invokeMethod(method, value));
-                }
-            }
-            boolean ignored = type.isHidden()
-                    || types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith));
-            return value -> ignored ? null : value;
+        protected Matches computeValue(Class<?> type) {
+            List<Class<?>> types = supertypes(type).distinct().toList();
+            return new Matches(
+                    RULES.stream()
+                            .flatMap(rule -> types.stream()
+                                    .filter(each -> each.getName().equals(rule.type()))
+                                    .map(each -> new Match(rule, each)))
+                            .toList(),
+                    type.isHidden()
+                            || types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
         }
     };
 
-    private interface Extractor {
-        @Nullable
-        Object extract(Object value);
-    }
-
     private Payloads() {}
 
-    /** Returns the part of a value that identifies a request; null if it has none, as with a lambda. */
-    static @Nullable Object of(@Nullable Object value) {
-        if (value instanceof Optional<?> optional) {
-            return of(optional.orElse(null));
+    /** Returns the part of a value that identifies a request, which may be the value itself; null if it has none, as with a lambda. */
+    static @Nullable Object of(Object value, boolean firstFormat) {
+        Matches matches = MATCHES.get(value.getClass());
+        for (Match match : matches.rules()) {
+            if (match.rule().inFirstFormat() || !firstFormat) {
+                try {
+                    return match.rule().extractor().extract(match.type(), value);
+                } catch (ReflectiveOperationException unreadable) {
+                    // A StreamMessage has no body, for example. The method reports any other cause when it reads the
+                    // value.
+                    SimpleValues.warnOfSkipped(value.getClass());
+                    return null;
+                }
+            }
         }
-        if (value == null) {
-            return null;
-        }
-        Object plain = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
-        return EXTRACTORS.get(plain.getClass()).extract(plain);
+        return matches.ignored() ? null : value;
     }
 
-    private static Stream<Class<?>> supertypes(Class<?> type) {
+    private static Extractor getter(String name) {
+        return (type, value) -> type.getMethod(name).invoke(value);
+    }
+
+    private static byte[] peek(ByteArrayInputStream stream) {
+        stream.mark(0);
+        byte[] bytes = stream.readAllBytes();
+        stream.reset();
+        return bytes;
+    }
+
+    private static List<Object> elements(Object iterable) {
+        List<Object> elements = new ArrayList<>();
+        ((Iterable<?>) iterable).forEach(elements::add);
+        return elements;
+    }
+
+    /** The default encoding lists the entries of a map in the order of their insertion. */
+    private static Object sortedProtobuf(Class<?> type, Object message) throws ReflectiveOperationException {
+        Class<?> output = Class.forName("com.google.protobuf.CodedOutputStream", true, type.getClassLoader());
+        byte[] bytes = new byte[(Integer) type.getMethod("getSerializedSize").invoke(message)];
+        Object stream = output.getMethod("newInstance", byte[].class).invoke(null, (Object) bytes);
+        output.getMethod("useDeterministicSerialization").invoke(stream);
+        type.getMethod("writeTo", output).invoke(message, stream);
+        return bytes;
+    }
+
+    /** Omits the fields that have their schema's default. */
+    private static Object avroFields(Class<?> type, Object record) throws ReflectiveOperationException {
+        Map<Object, Object> values = new HashMap<>();
+        for (Object field : elements(call(type.getMethod("getSchema").invoke(record), "getFields"))) {
+            Object value = type.getMethod("get", int.class).invoke(record, call(field, "pos"));
+            if (value != null && !value.equals(call(field, "defaultVal"))) {
+                values.put(call(field, "name"), value);
+            }
+        }
+        return values;
+    }
+
+    private static Object call(Object target, String name) throws ReflectiveOperationException {
+        Method method = target.getClass().getMethod(name);
+        method.setAccessible(true);
+        return method.invoke(target);
+    }
+
+    static Stream<Class<?>> supertypes(Class<?> type) {
         Stream<Class<?>> parents =
                 Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
         return Stream.concat(Stream.of(type), parents.flatMap(Payloads::supertypes));

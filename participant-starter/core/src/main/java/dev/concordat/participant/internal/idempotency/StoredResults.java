@@ -30,6 +30,7 @@ import org.springframework.util.concurrent.FutureUtils;
  */
 record StoredResults(
         ExactJson json,
+        Entities entities,
         @Nullable ResolvableType declared,
         @Nullable ClassLoader loader) {
 
@@ -43,29 +44,63 @@ record StoredResults(
      * @param value the JSON text of the result, or of a response's body; absent for null
      * @param type see {@link RuntimeTypes}; absent if the type is declared
      * @param exception the class of an exception despite which the transaction committed
+     * @param request absent if an older starter stored the result; such a starter ignores it
      */
     record Content(
             @Nullable String value,
             @Nullable List<String> type,
             @Nullable ResponseHead response,
-            @Nullable String exception) {}
+            @Nullable String exception,
+            @Nullable Request request) {}
+
+    /**
+     * What a repeated call is compared with.
+     *
+     * @param arguments the accepted hashes, see {@link Fingerprint}
+     */
+    record Request(List<String> arguments, @Nullable Origin origin) {}
 
     /** The status and headers of a {@code ResponseEntity}, which Jackson cannot create. */
     record ResponseHead(int status, Map<String, List<String>> headers) {}
 
-    static String writeException(Throwable thrown) {
-        return toAscii(new Content(null, null, null, thrown.getClass().getName()));
+    static @Nullable Request request(String stored) {
+        return Json.wire().read(stored, Content.class).request();
     }
 
-    String write(TransactionId transaction, @Nullable Object result) {
-        Object value = isFuture() && result != null ? completedValue(result) : result;
+    static String writeException(Throwable thrown, Request request) {
+        return toAscii(new Content(null, null, null, thrown.getClass().getName(), request));
+    }
+
+    /** Returns the result, or the value of a future. */
+    @Nullable
+    Object valueOf(@Nullable Object result) {
+        return isFuture() && result != null ? completedValue(result) : result;
+    }
+
+    String write(TransactionId transaction, @Nullable Object result, Request request) {
+        StringBuilder stored = new StringBuilder();
+        entities.withoutLoading(() -> stored.append(toAscii(content(transaction, result, request))))
+                .ifPresent(association -> {
+                    throw new UnstorableResultException(
+                            transaction,
+                            "refers to " + association
+                                    + ", which is not loaded. Loading it now would miss the transaction's own writes."
+                                    + " Return a record or an id, or load it in the method's local transaction,"
+                                    + " for example with Hibernate.initialize or a fetch join",
+                            null);
+                });
+        return stored.toString();
+    }
+
+    private Content content(TransactionId transaction, @Nullable Object result, Request request) {
+        Object value = valueOf(result);
         ResponseHead response = null;
         if (value != null && value.getClass().getName().equals(RESPONSE_ENTITY)) {
             response = Responses.head(value);
             value = Responses.body(value);
         }
         if (value == null) {
-            return toAscii(new Content(null, null, response, null));
+            return new Content(null, null, response, null, request);
         }
         List<String> type =
                 declared == null || (response != null && valueType(null, true).equals(Object.class))
@@ -83,7 +118,7 @@ record StoredResults(
                     "exceeds " + MAX_LENGTH + " characters of JSON. Store the data in a table and return its id",
                     null);
         }
-        return toAscii(new Content(text, type, response, null));
+        return new Content(text, type, response, null, request);
     }
 
     /** Escapes other characters, which a connection that does not use UTF-8 would replace silently. */
@@ -113,10 +148,7 @@ record StoredResults(
             Object result = content.response() == null ? value : Responses.create(content.response(), value);
             return isFuture() ? CompletableFuture.completedFuture(result) : result;
         } catch (RuntimeException e) {
-            throw new ResultUnavailableException(
-                    transaction,
-                    "its result cannot be read. Keep the result's class compatible for as long as keys are retained",
-                    e);
+            throw new ResultUnavailableException(transaction, "its result cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -78,7 +78,7 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
             try {
                 Object result = template.<@Nullable Object, Throwable>execute(
                         options,
-                        key == null ? callback : new KeyedTransactions.TypedCallback<>(key.resultType(), callback));
+                        key == null ? callback : new KeyedTransactions.TypedCallback<>(key, call.getThis(), callback));
                 if (key != null) {
                     ManualAcknowledgments.acknowledge(call);
                 }

@@ -31,8 +31,16 @@ import org.springframework.util.ObjectUtils;
  * The {@code idempotencyKey} of one method. Thread-safe.
  *
  * @param operation the name under which the method's keys are stored
+ * @param named whether the annotation has a name
+ * @param owner the class of the bean, or the interface of a generated one
  */
-record KeyExpression(Method method, String operation, ResolvableType resultType, Expression expression) {
+public record KeyExpression(
+        Method method,
+        String operation,
+        boolean named,
+        Class<?> owner,
+        ResolvableType resultType,
+        Expression expression) {
 
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
@@ -57,9 +65,15 @@ record KeyExpression(Method method, String operation, ResolvableType resultType,
         try {
             SpelExpression expression = new SpelExpressionParser().parseRaw(annotation.idempotencyKey());
             LockNameParts.KEY.checkOperands(expression.getAST());
+            // The names of generated classes change with each start.
+            Class<?> owner = type.isHidden() || Proxy.isProxyClass(type)
+                    ? type.getInterfaces()[0]
+                    : ClassUtils.getUserClass(type);
             return new KeyExpression(
                     method,
-                    operation(annotation, method, type),
+                    operation(annotation, method, owner),
+                    !annotation.name().isEmpty(),
+                    owner,
                     ResolvableType.forMethodReturnType(method, type),
                     expression);
         } catch (ExpressionException | IllegalArgumentException e) {
@@ -67,14 +81,11 @@ record KeyExpression(Method method, String operation, ResolvableType resultType,
         }
     }
 
-    private static String operation(GlobalTransactional annotation, Method method, Class<?> type) {
+    private static String operation(GlobalTransactional annotation, Method method, Class<?> owner) {
         String name = annotation.name();
         if (!name.isEmpty() && AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class)) {
             return name;
         }
-        // The names of generated classes change with each start.
-        Class<?> owner =
-                type.isHidden() || Proxy.isProxyClass(type) ? type.getInterfaces()[0] : ClassUtils.getUserClass(type);
         return (name.isEmpty() ? owner.getName() : name) + "." + method.getName()
                 + Stream.of(method.getParameterTypes())
                         .map(Class::getSimpleName)

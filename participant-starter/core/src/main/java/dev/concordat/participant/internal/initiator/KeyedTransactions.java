@@ -6,7 +6,6 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.context.BranchScope;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.transaction.IllegalTransactionStateException;
 
 /** Runs transactions that have an idempotency key, so that at most one per key commits. */
@@ -24,7 +23,7 @@ public interface KeyedTransactions {
 
     /** The callback of an annotated method, whose result type is declared. */
     record TypedCallback<T extends @Nullable Object, E extends Throwable>(
-            ResolvableType resultType, GlobalTransactionCallback<T, E> delegate)
+            KeyExpression key, @Nullable Object target, GlobalTransactionCallback<T, E> delegate)
             implements GlobalTransactionCallback<T, E> {
         @Override
         public T execute(@Nullable GlobalTransaction transaction) throws E {

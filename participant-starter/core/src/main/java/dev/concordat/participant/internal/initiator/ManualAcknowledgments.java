@@ -1,13 +1,16 @@
 package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.GlobalTransactionContext;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.lang.reflect.Modifier;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -18,9 +21,23 @@ import org.springframework.util.ReflectionUtils;
 final class ManualAcknowledgments {
 
     private static final String KAFKA = "org.springframework.kafka.support.Acknowledgment";
-    private static final String RABBIT = "com.rabbitmq.client.Channel";
+    private static final String MESSAGE = "org.springframework.messaging.Message";
+    private static final String HEADERS = "org.springframework.messaging.MessageHeaders";
     private static final String ACKNOWLEDGE = "acknowledge";
-    private static final Set<String> REJECTED = Set.of("nack", "basicAck", "basicNack", "basicReject");
+
+    private static final Map<String, Set<String>> REJECTED = Map.of(
+            KAFKA,
+            Set.of("nack"),
+            "org.apache.kafka.clients.consumer.Consumer",
+            Set.of("commitSync", "commitAsync"),
+            "com.rabbitmq.client.Channel",
+            Set.of("basicAck", "basicNack", "basicReject"),
+            "jakarta.jms.Message",
+            Set.of(ACKNOWLEDGE),
+            "jakarta.jms.Session",
+            Set.of("commit"),
+            "org.springframework.integration.acks.SimpleAcknowledgment",
+            Set.of(ACKNOWLEDGE));
 
     private ManualAcknowledgments() {}
 
@@ -30,12 +47,7 @@ final class ManualAcknowledgments {
         @Nullable Object[] arguments = call.getArguments();
         @Nullable Object[] originals = arguments.clone();
         for (int i = 0; i < types.length; i++) {
-            Object argument = arguments[i];
-            if (argument != null
-                    && (types[i].getName().equals(KAFKA) || types[i].getName().equals(RABBIT))) {
-                arguments[i] =
-                        Proxy.newProxyInstance(types[i].getClassLoader(), new Class<?>[] {types[i]}, guard(argument));
-            }
+            arguments[i] = guard(arguments[i], types[i]);
         }
         try {
             return call.proceed();
@@ -46,29 +58,95 @@ final class ManualAcknowledgments {
 
     /** Acknowledges the Kafka record of a call whose key has committed, now or earlier. */
     static void acknowledge(MethodInvocation call) {
-        Class<?>[] types = call.getMethod().getParameterTypes();
-        for (int i = 0; i < types.length; i++) {
-            Object argument = call.getArguments()[i];
-            if (argument != null && types[i].getName().equals(KAFKA)) {
-                ReflectionUtils.invokeMethod(ClassUtils.getMethod(types[i], ACKNOWLEDGE), argument);
-            }
-        }
+        Stream.of(call.getArguments())
+                .flatMap(ManualAcknowledgments::acknowledgers)
+                .distinct()
+                .forEach(value -> interfaces(value, KAFKA)
+                        .forEach(type -> ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, ACKNOWLEDGE), value)));
     }
 
-    private static InvocationHandler guard(Object target) {
-        return (proxy, method, arguments) -> {
-            if (REJECTED.contains(method.getName())) {
-                throw reject(method);
+    /** Returns the value if it can acknowledge, or else those of its message headers that can. */
+    private static Stream<Object> acknowledgers(@Nullable Object value) {
+        if (value == null) {
+            return Stream.empty();
+        }
+        if (value instanceof Map<?, ?> headers && isHeaders(value.getClass())) {
+            return headers.values().stream()
+                    .filter(header -> header != null && canAcknowledge(header))
+                    .map(Object.class::cast);
+        }
+        return canAcknowledge(value)
+                ? Stream.of(value)
+                : interfaces(value, MESSAGE)
+                        .flatMap(type -> acknowledgers(
+                                ReflectionUtils.invokeMethod(ClassUtils.getMethod(type, "getHeaders"), value)));
+    }
+
+    private static boolean isHeaders(@Nullable Class<?> type) {
+        return type != null && (type.getName().equals(HEADERS) || isHeaders(type.getSuperclass()));
+    }
+
+    private static boolean canAcknowledge(Object value) {
+        return interfaces(value.getClass()).map(Class::getName).anyMatch(REJECTED::containsKey);
+    }
+
+    private static Stream<Class<?>> interfaces(Object value, String name) {
+        return interfaces(value.getClass())
+                .filter(type -> type.getName().equals(name))
+                .limit(1);
+    }
+
+    private static Stream<Class<?>> interfaces(Class<?> type) {
+        return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .flatMap(parent -> Stream.concat(Stream.<Class<?>>of(parent), interfaces(parent)))
+                .filter(Class::isInterface);
+    }
+
+    /** Headers are guarded when the method reads them. */
+    private static @Nullable Object guard(@Nullable Object value, Class<?> declared) {
+        if (value == null || acknowledgers(value).findAny().isEmpty()) {
+            return value;
+        }
+        ProxyFactory proxy = new ProxyFactory();
+        proxy.setOpaque(true);
+        // The value's own class may be private or final.
+        proxy.setTargetSource(new SingletonTargetSource(value) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public Class<?> getTargetClass() {
+                return declared;
             }
-            return method.getName().equals(ACKNOWLEDGE)
-                    ? null
-                    : AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
-        };
+        });
+        if (declared.isInterface() || declared == Object.class) {
+            interfaces(value.getClass())
+                    .filter(type -> Modifier.isPublic(type.getModifiers()))
+                    .forEach(proxy::addInterface);
+        } else {
+            proxy.setProxyTargetClass(true);
+        }
+        proxy.addAdvice((MethodInterceptor) call -> intercept(value, call));
+        return proxy.getProxy(value.getClass().getClassLoader());
+    }
+
+    private static @Nullable Object intercept(Object target, MethodInvocation call) throws Throwable {
+        Method method = call.getMethod();
+        if (method.getName().equals(ACKNOWLEDGE)
+                && interfaces(target, KAFKA).findAny().isPresent()) {
+            return null;
+        }
+        for (Class<?> type : interfaces(target.getClass()).toList()) {
+            if (REJECTED.getOrDefault(type.getName(), Set.of()).contains(method.getName())) {
+                throw reject(type.getSimpleName() + "." + method.getName());
+            }
+        }
+        Object result = call.proceed();
+        return canAcknowledge(target) ? result : guard(result, method.getReturnType());
     }
 
     /** Also aborts the transaction, because such listeners often catch all exceptions. */
-    private static IllegalStateException reject(Method method) {
-        String message = method.getDeclaringClass().getSimpleName() + "." + method.getName()
+    private static IllegalStateException reject(String method) {
+        String message = method
                 + " cannot be called in a method with an idempotency key, because its transaction is not decided yet."
                 + " Let the container acknowledge and throw to reject a message, or move the key to a bean that the listener calls";
         GlobalTransactionContext.current().ifPresent(transaction -> transaction.setRollbackOnly(message));

@@ -91,9 +91,7 @@ public final class ValueComparison {
         if (value instanceof SortedSet<?> set && copy instanceof SortedSet<?> other && isReordered(set, other)) {
             return mismatch(path, "in another order");
         }
-        return (value instanceof Collection || value instanceof Map)
-                        && value.getClass() == copy.getClass()
-                        && extendsJdkImplementation(value.getClass())
+        return value.getClass() == copy.getClass() && extendsJdkContainer(value)
                 ? compareFields(path, value, copy)
                 : Optional.empty();
     }
@@ -103,6 +101,10 @@ public final class ValueComparison {
     }
 
     /** The fields of any other collection class are its storage, which may differ for equal elements. */
+    public static boolean extendsJdkContainer(Object value) {
+        return (value instanceof Collection || value instanceof Map) && extendsJdkImplementation(value.getClass());
+    }
+
     private static boolean extendsJdkImplementation(Class<?> type) {
         return isJdkClass(type)
                 ? type != Object.class && !Modifier.isAbstract(type.getModifiers())

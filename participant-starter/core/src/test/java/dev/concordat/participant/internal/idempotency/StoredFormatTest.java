@@ -7,71 +7,95 @@ import dev.concordat.participant.ResultUnavailableException;
 import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.json.Json;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.Currency;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.http.ResponseEntity;
+import org.springframework.messaging.support.GenericMessage;
 
 /** The hashes and results here are golden values: rows that a release has stored must still match. */
 class StoredFormatTest {
 
     private static final TransactionId TRANSACTION = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
+    private static final Entities ENTITIES = new Entities(new StaticListableBeanFactory());
+
+    private final Properties golden = PropertiesLoaderUtils.loadAllProperties("golden/idempotency.properties");
+    private final StoredResults results =
+            new StoredResults(new ExactJson(Json::wire), ENTITIES, ResolvableType.forClass(Deposit.class), null);
 
     record Deposit(int cents, @Nullable Object note) {}
 
-    record Withdrawal(int cents, @Nullable Object note) {}
+    StoredFormatTest() throws IOException {}
 
-    private static String hash(@Nullable Object... arguments) {
-        return Fingerprint.of(Arrays.asList(arguments));
+    @SuppressWarnings("JavaUtilDate") // Applications pass dates.
+    private static Map<String, List<?>> arguments() {
+        Deposit shared = new Deposit(0, List.of());
+        return Map.of(
+                "plain", Arrays.asList(new Deposit(5, null), "a", null, Set.of(2L, 1L)),
+                "defaults", Arrays.asList(shared, shared, new Deposit(0, Optional.empty())),
+                "containers",
+                        Arrays.asList(
+                                Map.of("a", new int[] {1}, "b", new byte[] {2}),
+                                new GenericMessage<>(Optional.of('c'))),
+                "values",
+                        Arrays.asList(
+                                new BigDecimal("1.50"),
+                                new Date(5),
+                                LocalDate.of(2026, 1, 1),
+                                DayOfWeek.MONDAY,
+                                new UUID(0, 1)),
+                "withoutEquals",
+                        Arrays.asList(new Deposit(1, Currency.getInstance("EUR")), new Object(), (Runnable) () -> {}));
     }
 
     @Test
-    void hashesAreStable() {
-        assertThat(hash(new Deposit(5, null), "a", null, Set.of(2L, 1L)))
-                .isEqualTo("cc18a1c700878d901bdffcbf6503bde8cea37144bbbcf3a1c97f44b81399b004");
+    void hashesAreStableInBothFormats() {
+        arguments().forEach((name, arguments) -> {
+            Fingerprint fingerprint = new Fingerprint(new ArrayList<@Nullable Object>(arguments), ENTITIES);
+
+            assertThat(fingerprint.column()).isEqualTo(golden.getProperty("first." + name));
+            assertThat(fingerprint.afterCall()).containsExactly(golden.getProperty("second." + name));
+        });
     }
 
     @Test
-    void equalDataHasOneHash() {
-        assertThat(hash(new LinkedHashSet<>(List.of(1, 2)), new BigDecimal("1.0"), new byte[] {1}, new Object()))
-                .isEqualTo(
-                        hash(new LinkedHashSet<>(List.of(2, 1)), new BigDecimal("1.00"), new byte[] {1}, new Object()));
-    }
-
-    @Test
-    void differentDataHasDifferentHashes() {
-        List<Object> cycle = new ArrayList<>();
+    void hashOfACycleIsStable() {
+        List<@Nullable Object> cycle = new ArrayList<>();
         cycle.add(new Deposit(5, cycle));
 
-        assertThat(List.of(
-                        hash(new Deposit(5, null)),
-                        hash(new Deposit(5, "")),
-                        hash(new Withdrawal(5, null)),
-                        hash("ab", "c"),
-                        hash("a", "bc"),
-                        hash(List.of(1, 2)),
-                        hash(List.of(2, 1)),
-                        hash(Map.of(1, 2)),
-                        hash(Map.of(2, 1)),
-                        hash(new UUID(0, 1)),
-                        hash(new UUID(0, 2)),
-                        hash(cycle)))
-                .doesNotHaveDuplicates();
+        assertThat(new Fingerprint(cycle, ENTITIES).afterCall()).containsExactly(golden.getProperty("second.cycle"));
+    }
+
+    @Test
+    void resultIsStoredWithItsRequest() {
+        var request = new StoredResults.Request(
+                List.of("hash"), new Origin("bank", "com.example.Bank", "pay", "1", "lambda"));
+        String stored = golden.getProperty("result");
+
+        assertThat(Json.wire().readNullable(results.write(TRANSACTION, new Deposit(5, null), request), Map.class))
+                .isEqualTo(Json.wire().readNullable(stored, Map.class));
+        assertThat(StoredResults.request(stored)).isEqualTo(request);
+        assertThat(results.read(TRANSACTION, stored)).isEqualTo(new Deposit(5, null));
     }
 
     @Test
     void readsStoredResults() {
-        StoredResults results =
-                new StoredResults(new ExactJson(Json::wire), ResolvableType.forClass(Deposit.class), null);
-
         assertThat(results.read(TRANSACTION, "{}")).isNull();
         assertThat(results.read(TRANSACTION, "{\"value\":\"{\\\"cents\\\":5}\"}"))
                 .isEqualTo(new Deposit(5, null));

@@ -1,0 +1,86 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.internal.context.PersistenceContexts;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceUnitUtil;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Identifies JPA entities, and keeps their lazy associations from loading. Thread-safe. */
+final class Entities {
+
+    private static final boolean JPA =
+            ClassUtils.isPresent("jakarta.persistence.EntityManagerFactory", Entities.class.getClassLoader());
+
+    /** Reads the id of an entity or of its proxy, without loading it. */
+    private interface IdReader {
+        @Nullable
+        Object idOf(Object entity);
+    }
+
+    private final SingletonSupplier<Map<Class<?>, IdReader>> types;
+
+    Entities(BeanFactory beans) {
+        this.types = SingletonSupplier.of(() -> JPA ? Jpa.entityTypes(beans) : Map.of());
+    }
+
+    boolean isEntity(Object value) {
+        return rootType(value) != null;
+    }
+
+    /** Returns what identifies an entity that has an id, or an entity's collection; otherwise null. */
+    @Nullable
+    Object reference(Object value) {
+        Class<?> type = rootType(value);
+        if (type == null) {
+            return PersistenceContexts.HIBERNATE ? LazyLoads.reference(value) : null;
+        }
+        Object id = types.obtain().getOrDefault(type, entity -> null).idOf(value);
+        // A generated id of a primitive type is 0 until the entity is persisted.
+        return id == null || id.equals(0L) || id.equals(0) ? null : List.of(type.getSimpleName(), id);
+    }
+
+    /** A proxy has the declared class of its association, which may be a superclass of the entity's. */
+    private @Nullable Class<?> rootType(Object value) {
+        Class<?> root = null;
+        for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
+            root = types.obtain().containsKey(type) ? type : root;
+        }
+        return root;
+    }
+
+    /** Runs the work until it would load an association, and returns that association's name. */
+    Optional<String> withoutLoading(Runnable work) {
+        if (types.obtain().isEmpty() || !PersistenceContexts.HIBERNATE) {
+            work.run();
+            return Optional.empty();
+        }
+        return LazyLoads.forbid(work);
+    }
+
+    /** Loaded only if JPA is on the class path. */
+    private static final class Jpa {
+
+        static Map<Class<?>, IdReader> entityTypes(BeanFactory beans) {
+            Map<Class<?>, IdReader> types = new HashMap<>();
+            for (EntityManagerFactory factory : beans.getBeanProvider(EntityManagerFactory.class)) {
+                PersistenceUnitUtil ids = factory.getPersistenceUnitUtil();
+                factory.getMetamodel().getEntities().stream()
+                        // Envers maps its audit tables to Map.
+                        .filter(entity ->
+                                entity.getJavaType() != null && !Map.class.isAssignableFrom(entity.getJavaType()))
+                        .forEach(entity -> types.put(entity.getJavaType(), ids::getIdentifier));
+                if (PersistenceContexts.HIBERNATE) {
+                    LazyLoads.register(factory);
+                }
+            }
+            return types;
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.internal.json.ValueComparison;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The data of a call's arguments, with one node per object, so that hashing takes linear time. It reads fields, because getters have
+ * side effects and JSON omits write-only properties.
+ */
+final class ValueGraph {
+
+    private static final String EMPTY = Fingerprint.hash(Stream.empty());
+    private static final Set<String> ZEROS = Set.of("=0", "=0.0", "=false", "=\0");
+
+    /** How many references deep each object in a cycle is told apart by its neighbours. */
+    private static final int CYCLE_ROUNDS = 8;
+
+    private final Entities entities;
+    private final boolean firstFormat;
+    private final IdentityHashMap<Object, Node> known = new IdentityHashMap<>();
+    private final List<Node> composites = new ArrayList<>();
+    private final Node root;
+
+    /** The nodes that lead to no cycle, each after its parts. */
+    private final List<Node> acyclic = new ArrayList<>();
+
+    private boolean hasReference;
+    private boolean hasNewEntity;
+
+    private record Part(@Nullable Field field, Node node) {}
+
+    private static final class Node {
+        /** Null for a simple value, whose description is its text. */
+        final @Nullable Object composite;
+
+        final List<Part> parts = new ArrayList<>(0);
+        final List<Node> parents = new ArrayList<>(0);
+        String description;
+        int unsortedParts;
+
+        Node(@Nullable Object composite, String description) {
+            this.composite = composite;
+            this.description = description;
+        }
+    }
+
+    /** See {@link Fingerprint} for the formats. */
+    ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat) {
+        this.entities = entities;
+        this.firstFormat = firstFormat;
+        this.root = node(arguments);
+        for (int i = 0; i < composites.size(); i++) {
+            Node node = composites.get(i);
+            // A read-only view can hide a lazy collection.
+            entities.withoutLoading(() -> addParts(node)).ifPresent(association -> {
+                hasReference = true;
+                SimpleValues.warnOfSkipped(
+                        Objects.requireNonNull(node.composite).getClass());
+            });
+        }
+        sortPartsFirst();
+    }
+
+    boolean fitsFirstFormat() {
+        return !hasReference && acyclic.size() == composites.size();
+    }
+
+    boolean hasNewEntity() {
+        return hasNewEntity;
+    }
+
+    private Node node(@Nullable Object value) {
+        if (value == null) {
+            return new Node(null, SimpleValues.ABSENT);
+        }
+        Node node = known.get(value);
+        if (node == null) {
+            node = newNode(value);
+            known.put(value, node);
+        }
+        return node;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals is the application's code.
+    private Node newNode(Object value) {
+        Object reference = entities.reference(value);
+        hasReference |= reference != null;
+        hasNewEntity |= reference == null && entities.isEntity(value);
+        Object payload = reference == null ? Payloads.of(value, firstFormat) : reference;
+        if (payload != value) {
+            return node(payload);
+        }
+        String text = SimpleValues.describe(value, firstFormat);
+        if (text != null) {
+            return new Node(null, text);
+        }
+        Node node = new Node(value, "");
+        composites.add(node);
+        return node;
+    }
+
+    private void addParts(Node node) {
+        Object value = node.composite;
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((key, element) -> add(node, null, new AbstractMap.SimpleImmutableEntry<>(key, element)));
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            add(node, null, entry.getKey());
+            add(node, null, entry.getValue());
+        } else if (value instanceof Collection<?> elements) {
+            elements.forEach(element -> add(node, null, element));
+        } else if (ObjectUtils.isArray(value)) {
+            Stream.of(ObjectUtils.toObjectArray(value)).forEach(element -> add(node, null, element));
+        }
+        if (value != null && (!isContainer(value) || (!firstFormat && ValueComparison.extendsJdkContainer(value)))) {
+            ReflectionUtils.doWithFields(value.getClass(), field -> add(node, field, field.get(value)), this::isData);
+        }
+    }
+
+    private void add(Node node, @Nullable Field field, @Nullable Object value) {
+        node.parts.add(new Part(field, node(value)));
+    }
+
+    static boolean isContainer(Object value) {
+        return value instanceof Map
+                || value instanceof Map.Entry
+                || value instanceof Collection
+                || value.getClass().isArray();
+    }
+
+    private boolean isData(Field field) {
+        boolean cache = Modifier.isTransient(field.getModifiers())
+                || (field.getType() == int.class
+                        && !Modifier.isFinal(field.getModifiers())
+                        && field.getName().matches("(?i)_?(cached)?hash(code)?"));
+        boolean creationTime = !firstFormat && field.getDeclaringClass() == ApplicationEvent.class;
+        return !cache && !creationTime && ValueComparison.holdsData(field);
+    }
+
+    private void sortPartsFirst() {
+        for (Node node : composites) {
+            for (Part part : node.parts) {
+                if (part.node().composite != null) {
+                    node.unsortedParts++;
+                    part.node().parents.add(node);
+                }
+            }
+            if (node.unsortedParts == 0) {
+                acyclic.add(node);
+            }
+        }
+        for (int i = 0; i < acyclic.size(); i++) {
+            for (Node parent : acyclic.get(i).parents) {
+                if (--parent.unsortedParts == 0) {
+                    acyclic.add(parent);
+                }
+            }
+        }
+    }
+
+    /** Returns the hash of all values. It omits null fields, and the chosen ones if they are zero, false or empty. */
+    String hash(Predicate<Field> omitsDefault) {
+        acyclic.forEach(node -> node.description = describe(node, omitsDefault));
+        List<Node> cyclic =
+                composites.stream().filter(node -> node.unsortedParts > 0).toList();
+        if (cyclic.isEmpty()) {
+            return root.description;
+        }
+        // All nodes advance together, so that the result does not depend on where a cycle was entered.
+        cyclic.forEach(node -> node.description = "^");
+        for (int round = 0; round < CYCLE_ROUNDS; round++) {
+            List<String> next =
+                    cyclic.stream().map(node -> describe(node, omitsDefault)).toList();
+            for (int i = 0; i < next.size(); i++) {
+                cyclic.get(i).description = next.get(i);
+            }
+        }
+        return Fingerprint.hash(Stream.concat(
+                Stream.of(root.description),
+                cyclic.stream().map(node -> node.description).distinct().sorted()));
+    }
+
+    private String describe(Node node, Predicate<Field> omitsDefault) {
+        List<String> elements = new ArrayList<>();
+        List<String> fields = new ArrayList<>();
+        for (Part part : node.parts) {
+            Field field = part.field();
+            String text = part.node().description;
+            if (field == null) {
+                elements.add(text);
+            } else if (!text.equals(SimpleValues.ABSENT) && !(isDefault(field, text) && omitsDefault.test(field))) {
+                fields.add(field.getName() + ":" + text);
+            }
+        }
+        Object value = node.composite;
+        if (value != null && !isContainer(value)) {
+            elements.add(value.getClass().getSimpleName());
+        } else if (isUnordered(value)) {
+            elements.sort(null);
+        }
+        return Fingerprint.hash(Stream.concat(elements.stream(), fields.stream().sorted()));
+    }
+
+    private static boolean isDefault(Field field, String text) {
+        return field.getType().isPrimitive() ? ZEROS.contains(text) : text.equals(EMPTY);
+    }
+
+    private boolean isUnordered(@Nullable Object value) {
+        boolean bag = value instanceof PriorityQueue || value instanceof PriorityBlockingQueue;
+        return value instanceof Map || value instanceof Set || (bag && !firstFormat);
+    }
+}

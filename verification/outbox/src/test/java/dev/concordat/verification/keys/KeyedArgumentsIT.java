@@ -1,0 +1,202 @@
+package dev.concordat.verification.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.IdempotencyKeyReusedException;
+import dev.concordat.participant.ResultUnavailableException;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import java.io.ByteArrayInputStream;
+import java.math.BigDecimal;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQMapMessage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.http.ResponseEntity;
+
+/** Which arguments repeat a call, and which reuse its key. */
+class KeyedArgumentsIT extends KeyedShop {
+
+    record Money(int amount, @Nullable Object currency) {}
+
+    record Points(int amount, @Nullable Object currency) {}
+
+    interface Before {
+        record Order(int items, int discount) {}
+    }
+
+    interface After {
+        record Order(int items, int discount, boolean express, List<String> tags, Optional<String> note) {}
+    }
+
+    static class Placed extends ApplicationEvent {
+        private static final long serialVersionUID = 1L;
+        final int order;
+
+        Placed(int order, long millis) {
+            super("shop", Clock.fixed(Instant.ofEpochMilli(millis), ZoneOffset.UTC));
+            this.order = order;
+        }
+    }
+
+    static class Basket extends ArrayList<String> {
+        private static final long serialVersionUID = 1L;
+        final int discount;
+
+        Basket(int discount) {
+            this.discount = discount;
+        }
+    }
+
+    static class Person {
+        final int age;
+        final Set<Person> friends = new HashSet<>();
+
+        Person(int age) {
+            this.age = age;
+        }
+    }
+
+    /** Each of the people refers to all others, in an order that differs between calls. */
+    private static Person network(int lastAge) {
+        List<Person> people = IntStream.range(0, 40)
+                .mapToObj(i -> new Person(i == 39 ? lastAge : i))
+                .toList();
+        people.forEach(person -> person.friends.addAll(people));
+        return people.get(0);
+    }
+
+    private static Object nested(int innermost) {
+        Object value = innermost;
+        for (int depth = 0; depth < 500; depth++) {
+            value = new Money(1, List.of(value, value));
+        }
+        return value;
+    }
+
+    private static MapMessage message(int amount) throws JMSException {
+        MapMessage message = new ActiveMQMapMessage();
+        message.setInt("amount", amount);
+        return message;
+    }
+
+    private static Arguments values(String name, Object first, Object equal, Object different) {
+        return Arguments.argumentSet(name, first, equal, different);
+    }
+
+    static Stream<Arguments> values() throws JMSException {
+        Currency euro = Currency.getInstance("EUR");
+        return Stream.of(
+                values(
+                        "currency",
+                        new Money(100, euro),
+                        new Money(100, euro),
+                        new Money(100, Currency.getInstance("JPY"))),
+                values("class", new Money(1, null), new Money(1, null), new Points(1, null)),
+                values("empty text", new Money(1, null), new Money(1, Optional.empty()), new Money(1, "")),
+                values("number", new BigDecimal("1.0"), new BigDecimal("1.00"), new BigDecimal("1.01")),
+                values("boundaries", List.of("ab", "c"), new ArrayList<>(List.of("ab", "c")), List.of("a", "bc")),
+                values("set", new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)), Set.of(1, 3)),
+                values("map", Map.of(1, 2), Collections.singletonMap(1, 2), Map.of(2, 1)),
+                values(
+                        "heap",
+                        new PriorityQueue<>(List.of(1, 2, 3)),
+                        new PriorityQueue<>(List.of(1, 3, 2)),
+                        new PriorityQueue<>()),
+                values("atomic", new AtomicLong(1), new AtomicLong(1), new AtomicLong(2)),
+                values("reference", new AtomicReference<>("a"), new AtomicReference<>("a"), new AtomicReference<>("b")),
+                values("pattern", Pattern.compile("a"), Pattern.compile("a"), Pattern.compile("b")),
+                values("list with a field", new Basket(1), new Basket(1), new Basket(2)),
+                values("event", new Placed(1, 1), new Placed(1, 2), new Placed(2, 1)),
+                values("JMS body", message(1), message(1), message(2)),
+                values("many to many", network(50), network(50), network(51)),
+                values("shared and deep", nested(1), nested(1), nested(2)),
+                values(
+                        "added fields",
+                        new Before.Order(1, 0),
+                        new After.Order(1, 0, false, List.of(), Optional.empty()),
+                        new After.Order(1, 0, true, List.of(), Optional.empty())));
+    }
+
+    @ParameterizedTest(name = "{argumentSetName}")
+    @MethodSource("values")
+    void equalValuesRepeatACallAndOthersAreRejected(Object first, Object equal, Object different) {
+        assertThat(compare(first)).isOne();
+
+        assertThat(compare(equal)).isOne();
+        assertThatThrownBy(() -> compare(different)).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void streamIsComparedWithoutConsumingIt() {
+        ByteArrayInputStream body = new ByteArrayInputStream(new byte[] {7});
+
+        assertThat(calls.count(key, body, body::read)).isEqualTo(7);
+        assertThatThrownBy(() -> compare(new ByteArrayInputStream(new byte[] {8})))
+                .isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    /** Leaves the row as the last release wrote it; {@code StoredFormatTest} pins the column's hash. */
+    private void storeAsRelease(String value) {
+        assertThat(jdbc.update("update concordat_idempotency set result = ? where idempotency_key = ?", value, key))
+                .isOne();
+    }
+
+    @Test
+    void keyOfTheLastReleaseReturnsItsResult() {
+        compare(List.of(new Before.Order(1, 0), Currency.getInstance("EUR")));
+        storeAsRelease("{\"value\":\"42\"}");
+
+        assertThat(compare(List.of(new Before.Order(1, 0), Currency.getInstance("EUR"))))
+                .isEqualTo(42);
+        assertThat(compare(List.of(
+                        new After.Order(1, 0, false, List.of(), Optional.empty()), Currency.getInstance("EUR"))))
+                .isEqualTo(42);
+        assertThatThrownBy(() -> compare(List.of(new Before.Order(2, 0), Currency.getInstance("EUR"))))
+                .isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void keyOfTheLastReleaseReturnsItsResultForAnEntity() {
+        Customer customer = new Customer();
+        local.executeWithoutResult(status -> entities.persist(customer));
+        compare("any hash of the entity's fields");
+        storeAsRelease("{\"value\":\"42\"}");
+
+        assertThat(compare(customer)).isEqualTo(42);
+    }
+
+    @Test
+    void resultWithARenamedFieldIsUnavailable() {
+        calls.withKey(key, null, () -> ResponseEntity.ok(new Money(5, "EUR")));
+        jdbc.update(
+                "update concordat_idempotency set result = replace(result, 'currency', 'unit') where idempotency_key = ?",
+                key);
+
+        assertThatThrownBy(() -> calls.withKey(key, null, () -> ResponseEntity.ok("ran again")))
+                .isInstanceOf(ResultUnavailableException.class)
+                .hasMessageContainingAll("unit", "currency", "@JsonAlias");
+    }
+}

@@ -1,0 +1,193 @@
+package dev.concordat.verification.keys;
+
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernatePropertiesCustomizer;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The one application context of the tests in this package. */
+@SpringBootTest(classes = KeyedShop.Application.class)
+@ConcordatTest
+abstract class KeyedShop {
+
+    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+
+    final String key = UUID.randomUUID().toString();
+    final AtomicInteger runs = new AtomicInteger();
+
+    @Autowired
+    Calls calls;
+
+    @Autowired
+    EntityManager entities;
+
+    @Autowired
+    JdbcTemplate jdbc;
+
+    @Autowired
+    TransactionTemplate local;
+
+    @Autowired
+    Statements statements;
+
+    @Autowired
+    private EntityManagerFactory factory;
+
+    @DynamicPropertySource
+    static void database(DynamicPropertyRegistry registry) {
+        registry.add("spring.datasource.url", DATABASE::url);
+        registry.add("spring.datasource.username", DATABASE::user);
+        registry.add("spring.datasource.password", DATABASE::password);
+    }
+
+    /** Runs the work as a request with open-in-view. */
+    <T> T inView(Supplier<T> work) {
+        try (EntityManager opened = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(opened));
+            return work.get();
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
+    }
+
+    /** Calls one operation with this test's key, and returns the number of the run whose result it gets. */
+    int compare(@Nullable Object argument) {
+        return calls.count(key, argument, runs::incrementAndGet);
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import({Calls.class, Statements.class})
+    static class Application {
+        @Bean
+        HibernatePropertiesCustomizer inspector(Statements statements) {
+            return properties -> properties.put("hibernate.session_factory.statement_inspector", statements);
+        }
+
+        @Bean
+        Notifier email() {
+            return new Notifier();
+        }
+
+        @Bean
+        Notifier sms() {
+            return new Notifier();
+        }
+
+        @Bean
+        Handler shipping() {
+            return id -> "shipped";
+        }
+
+        @Bean
+        Handler billing() {
+            return id -> "billed";
+        }
+    }
+
+    /** Records Hibernate's statements. */
+    static class Statements implements StatementInspector {
+        private static final long serialVersionUID = 1L;
+        private final ArrayList<String> sql = new ArrayList<>();
+
+        @Override
+        public synchronized String inspect(String statement) {
+            sql.add(statement);
+            return statement;
+        }
+
+        synchronized List<String> drain() {
+            List<String> copy = List.copyOf(sql);
+            sql.clear();
+            return copy;
+        }
+    }
+
+    @Transactional
+    static class Calls {
+        @GlobalTransactional
+        public ResponseEntity<?> withoutKey(String id, @Nullable Object argument, Supplier<ResponseEntity<?>> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id")
+        public ResponseEntity<?> withKey(String id, @Nullable Object argument, Supplier<ResponseEntity<?>> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(name = "count", idempotencyKey = "#id")
+        public int count(String id, @Nullable Object argument, IntSupplier work) {
+            return work.getAsInt();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id", locks = "'wallet:' + #customer.id")
+        public void topUp(String id, Customer customer) {
+            customer.getWallet().add(10);
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id", noRollbackFor = IllegalArgumentException.class)
+        @Transactional(noRollbackFor = IllegalArgumentException.class)
+        public @Nullable Object respond(String id, @Nullable Object argument, Callable<?> work) throws Exception {
+            return work.call();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id")
+        public CompletableFuture<ResponseEntity<String>> later(
+                String id, Supplier<CompletableFuture<ResponseEntity<String>>> work) {
+            return work.get();
+        }
+
+        @GlobalTransactional(idempotencyKey = "#id")
+        public <T> void listen(String id, T source, Listener<T> listener) throws Exception {
+            listener.on(source);
+        }
+    }
+
+    interface Listener<T> {
+        void on(T source) throws Exception;
+    }
+
+    static class Notifier {
+        @GlobalTransactional(idempotencyKey = "#id")
+        public void unnamed(String id, Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(name = "notify", idempotencyKey = "#id")
+        public void named(String id, Runnable work) {
+            work.run();
+        }
+    }
+
+    public interface Handler {
+        @GlobalTransactional(idempotencyKey = "#p0")
+        String handle(String id);
+    }
+}

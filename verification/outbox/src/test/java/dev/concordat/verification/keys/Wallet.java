@@ -1,0 +1,24 @@
+package dev.concordat.verification.keys;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+
+@Entity
+public class Wallet {
+
+    @Id
+    @GeneratedValue(strategy = GenerationType.IDENTITY)
+    private long id;
+
+    private int balance;
+
+    public int getBalance() {
+        return balance;
+    }
+
+    public void add(int amount) {
+        balance += amount;
+    }
+}
