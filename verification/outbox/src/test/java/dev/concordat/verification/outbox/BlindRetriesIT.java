@@ -59,7 +59,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * Runs seeded plans against {@link KeyedService}: clients repeat each request blindly, commits get lost, and the sender and
  * the consumer are killed. Each request and each message must take effect exactly once in both databases.
  *
- * <p>With {@code -Dretries.coordinator=<jar>}, a real coordinator replaces the in-memory one, and loses commits by being killed.
+ * <p>Every second plan is a saga, unless {@code -Dretries.sagas=false}. There are two clusters, unless {@code -Dretries.clusters=1}.
+ * With {@code -Dretries.coordinator=<jar>}, a real coordinator replaces the default one, and loses commits by being killed.
  */
 @Tag("exhaustive")
 class BlindRetriesIT {
@@ -69,6 +70,8 @@ class BlindRetriesIT {
     private static final int FIRST = Integer.getInteger("retries.first", 1);
     private static final int PLANS = Integer.getInteger("retries.plans", 12);
     private static final int KILLS = Integer.getInteger("retries.kills", 2);
+    private static final boolean SAGAS = Boolean.parseBoolean(System.getProperty("retries.sagas", "true"));
+    private static final int CLUSTERS = Integer.getInteger("retries.clusters", 2);
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final List<String> KINDS = List.of("request", "message");
 
@@ -78,6 +81,9 @@ class BlindRetriesIT {
 
     @AutoClose
     private final InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
+
+    @AutoClose
+    private final InMemoryCoordinator secondCluster = new InMemoryCoordinator("b");
 
     @AutoClose("kill")
     private @Nullable JavaProcess realCoordinator;
@@ -113,8 +119,9 @@ class BlindRetriesIT {
     @Test
     void everyRequestAndMessageTakesEffectOnce() throws Exception {
         System.out.printf(
-                "Replay with -Dit.test=BlindRetriesIT -Dretries.first=%d -Dretries.plans=%d -Dretries.kills=%d%n",
-                FIRST, PLANS, KILLS);
+                "Replay with -Dit.test=BlindRetriesIT -Dretries.first=%d -Dretries.plans=%d -Dretries.kills=%d"
+                        + " -Dretries.sagas=%b -Dretries.clusters=%d%n",
+                FIRST, PLANS, KILLS, SAGAS, CLUSTERS);
         artemis.setConfiguration(new ConfigurationImpl()
                         .setPersistenceEnabled(false)
                         .setSecurityEnabled(false)
@@ -147,12 +154,13 @@ class BlindRetriesIT {
         eventually(
                 () -> sender.jdbc.queryForList("select 1 from concordat_outbox").isEmpty());
         publishKafkaRecordsAgain();
-        expected.add(request("last", "kafka"));
+        expected.add(request("last", "kafka", false));
         eventually(() -> Stream.of(sender, consumer)
                         .allMatch(service -> service.jdbc
                                         .queryForList("select distinct kind, plan from effects")
                                         .size()
                                 == 2 * expected.size())
+                && Stream.of(sender, consumer).allMatch(Instance::hasFinishedAllSteps)
                 && artemis.getActiveMQServer().getTotalMessageCount() == 0
                 && sender.jdbc
                         .queryForList("select 1 from pg_prepared_xacts where database = current_database()")
@@ -195,33 +203,40 @@ class BlindRetriesIT {
             Files.createFile(Fault.THROW.file(faults, KINDS.get(random.nextInt(2)), plan));
         }
         if (random.nextInt(4) == 0) {
-            coordinator
+            (CLUSTERS > 1 && random.nextBoolean() ? secondCluster : coordinator)
                     .faults()
                     .add(List.of(Faults.Commit.values()).get(random.nextInt(Faults.Commit.values().length)));
         }
-        List<CompletableFuture<String>> concurrent = Stream.generate(
-                        () -> CompletableFuture.supplyAsync(() -> request(plan, broker), Thread::startVirtualThread))
+        boolean saga = SAGAS && seed % 2 == 0;
+        List<CompletableFuture<String>> concurrent = Stream.generate(() ->
+                        CompletableFuture.supplyAsync(() -> request(plan, broker, saga), Thread::startVirtualThread))
                 .limit(random.nextInt(1, 4))
                 .toList();
         Set<String> responses = new HashSet<>();
         concurrent.forEach(response -> responses.add(response.join()));
-        responses.add(request(plan, broker));
+        responses.add(request(plan, broker, saga));
         return responses;
     }
 
     /** Retries after any failure, and returns the plan with the transaction that committed it. */
-    private String request(String plan, String broker) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(sender.url() + "/orders/" + plan + "/" + broker))
-                .timeout(LIMIT)
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
+    private String request(String plan, String broker, boolean saga) {
         AtomicReference<String> body = new AtomicReference<>("");
-        eventually(() -> {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            body.set(response.body());
-            return response.statusCode() == 200;
-        });
+        // An abort frees the key of the saga's first call, so each retry begins with that call.
+        eventually(() -> saga
+                ? post("/sagas/" + plan, body) && post("/sagas/" + plan + "/" + broker + "/" + body.get(), body)
+                : post("/orders/" + plan + "/" + broker, body));
         return plan + " " + body.get();
+    }
+
+    private boolean post(String path, AtomicReference<String> body) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(
+                HttpRequest.newBuilder(URI.create(sender.url() + path))
+                        .timeout(LIMIT)
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        body.set(response.body());
+        return response.statusCode() == 200;
     }
 
     /** As a relay does that was killed before it could delete its rows. */
@@ -282,6 +297,12 @@ class BlindRetriesIT {
                     kind);
         }
 
+        /** The steps of an aborted saga are visible until they are cancelled. A closed record has no arguments. */
+        boolean hasFinishedAllSteps() {
+            return jdbc.queryForList("select 1 from concordat_tcc where arguments is not null")
+                    .isEmpty();
+        }
+
         synchronized void ensureStarted(Instance peer) throws IOException {
             assertThat(closed).isFalse();
             if (process != null && process.isAlive()) {
@@ -318,6 +339,8 @@ class BlindRetriesIT {
                             "--faults=" + faults,
                             "--concordat.propagation.hosts=127.0.0.1",
                             "--concordat.timeout=8s",
+                            "--concordat.coordinator.clusters.b.urls=" + secondCluster.url(),
+                            "--concordat.coordinator.clusters.b.draining=" + (CLUSTERS == 1),
                             "--concordat.coordinator.decision-budget=3s",
                             "--concordat.coordinator.urls="
                                     + (realCoordinator == null ? coordinator.url() : realCoordinator.url()))

@@ -3,6 +3,7 @@ package dev.concordat.verification.outbox;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.participant.tcc.TccBranch;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -32,17 +33,21 @@ import org.springframework.web.client.RestClient;
 /**
  * The two services of {@link BlindRetriesIT}. A request to the sender writes in both and sends a message. The consumer's
  * listener writes in both again. No table has a unique key, so only idempotency keys prevent duplicates.
+ * A saga does the work of a request in two calls, each with a key.
  */
 @RestController
 class KeyedService {
 
     private final Effects effects;
+    private final Steps steps;
     private final KafkaTemplate<String, String> kafka;
     private final JmsTemplate jms;
     private final RabbitTemplate rabbit;
 
-    KeyedService(Effects effects, KafkaTemplate<String, String> kafka, JmsTemplate jms, RabbitTemplate rabbit) {
+    KeyedService(
+            Effects effects, Steps steps, KafkaTemplate<String, String> kafka, JmsTemplate jms, RabbitTemplate rabbit) {
         this.effects = effects;
+        this.steps = steps;
         this.kafka = kafka;
         this.jms = jms;
         this.rabbit = rabbit;
@@ -50,7 +55,8 @@ class KeyedService {
 
     static void main(String[] arguments) {
         SpringApplication.run(
-                new Class<?>[] {Shop.class, KeyedService.class, Effects.class, Listeners.class}, arguments);
+                new Class<?>[] {Shop.class, KeyedService.class, Effects.class, Steps.class, Listeners.class},
+                arguments);
     }
 
     @PostMapping("/orders/{plan}/{broker}")
@@ -58,11 +64,40 @@ class KeyedService {
     @Transactional
     public String order(@PathVariable String plan, @PathVariable String broker) {
         effects.apply("request", plan);
+        return send(plan, broker);
+    }
+
+    @PostMapping("/sagas/{plan}")
+    @GlobalTransactional(idempotencyKey = "#plan", saga = true, timeout = "20s")
+    public String begin(@PathVariable String plan) {
+        steps.write(plan, transactionId());
+        effects.callPeer("/steps/" + plan);
+        return GlobalTransactionContext.current().orElseThrow().suspend().value();
+    }
+
+    @PostMapping("/sagas/{plan}/{broker}/{saga}")
+    @GlobalTransactional(idempotencyKey = "#saga", resume = "#saga", timeout = "8s")
+    @Transactional
+    public String finish(@PathVariable String plan, @PathVariable String broker, @PathVariable String saga) {
+        effects.injectFaults("request", plan);
+        return send(plan, broker);
+    }
+
+    @PostMapping("/steps/{plan}")
+    public void step(@PathVariable String plan) {
+        steps.write(plan, transactionId());
+    }
+
+    private String send(String plan, String broker) {
         switch (broker) {
             case "kafka" -> kafka.sendDefault(plan, plan).join();
             case "jms" -> jms.convertAndSend("orders", plan);
             default -> rabbit.convertAndSend("orders", plan);
         }
+        return transactionId();
+    }
+
+    private static String transactionId() {
         return GlobalTransactionContext.current().orElseThrow().id().value();
     }
 
@@ -98,18 +133,22 @@ class KeyedService {
         }
 
         void write(String kind, String plan) {
-            jdbc.update(
-                    "insert into effects values (?, ?, ?)",
-                    kind,
-                    plan,
-                    GlobalTransactionContext.current().orElseThrow().id().value());
+            jdbc.update("insert into effects values (?, ?, ?)", kind, plan, transactionId());
         }
 
         void apply(String kind, String plan) {
+            write(kind, plan);
+            callPeer("/effects/" + kind + "/" + plan);
+            injectFaults(kind, plan);
+        }
+
+        void callPeer(String path) {
+            peer.post().uri(path).retrieve().toBodilessEntity();
+        }
+
+        void injectFaults(String kind, String plan) {
             Predicate<Fault> due =
                     fault -> fault.file(faults, kind, plan).toFile().delete();
-            write(kind, plan);
-            peer.post().uri("/effects/{kind}/{plan}", kind, plan).retrieve().toBodilessEntity();
             if (due.test(Fault.THROW)) {
                 throw new IllegalStateException("planned failure");
             }
@@ -126,6 +165,23 @@ class KeyedService {
             if (due) {
                 Runtime.getRuntime().halt(BlindRetriesIT.KILLED);
             }
+        }
+    }
+
+    static class Steps {
+        private final JdbcTemplate jdbc;
+
+        Steps(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @TccBranch(name = "write", cancel = "cancel")
+        public void write(String plan, String saga) {
+            jdbc.update("insert into effects values ('request', ?, ?)", plan, saga);
+        }
+
+        void cancel(String plan, String saga) {
+            jdbc.update("delete from effects where plan = ? and transaction_id = ?", plan, saga);
         }
     }
 
