@@ -212,7 +212,8 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(internal("client", "discovery"))
             .and()
-            .haveNameNotMatching(".*\\.(PropagatingHttpClient|RequestForwarder)\\b.*")
+            .haveNameNotMatching(
+                    ".*\\.(PropagatingHttpClient|RequestForwarder|ClientRedirects|JdkClientBeanPostProcessor)\\b.*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.net.http..")

@@ -1,5 +1,8 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.guard.StrictMode;
+import dev.concordat.participant.internal.propagation.HttpComponentsBeanPostProcessor;
+import dev.concordat.participant.internal.propagation.JdkClientBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.OkHttpBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
@@ -19,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -28,6 +32,13 @@ import reactor.core.publisher.Mono;
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 class ConcordatClientsAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    static JdkClientBeanPostProcessor concordatJdkClientBeans(
+            Environment environment, ObjectProvider<OutgoingCalls> calls) {
+        return new JdkClientBeanPostProcessor(StrictMode.of(environment), calls::getObject);
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({RestClient.class, RestTemplate.class})
@@ -70,8 +81,9 @@ class ConcordatClientsAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        static OkHttpBeanPostProcessor concordatOkHttpBeans(ObjectProvider<OkHttpPropagation> propagation) {
-            return new OkHttpBeanPostProcessor(propagation::getObject);
+        static OkHttpBeanPostProcessor concordatOkHttpBeans(
+                Environment environment, ObjectProvider<OkHttpPropagation> propagation) {
+            return new OkHttpBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
         }
     }
 
@@ -94,6 +106,13 @@ class ConcordatClientsAutoConfiguration {
         @ConditionalOnMissingBean
         HttpComponentsPropagation concordatHttpComponentsPropagation(OutgoingCalls calls) {
             return new HttpComponentsPropagation(calls);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        static HttpComponentsBeanPostProcessor concordatHttpComponentsBeans(
+                Environment environment, ObjectProvider<HttpComponentsPropagation> propagation) {
+            return new HttpComponentsBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
         }
     }
 }

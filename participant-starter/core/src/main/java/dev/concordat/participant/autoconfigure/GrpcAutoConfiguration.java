@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.propagation.ChannelBeanPostProcessor;
@@ -16,6 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.util.function.SingletonSupplier;
@@ -51,7 +53,8 @@ class GrpcAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    static ChannelBeanPostProcessor concordatChannelBeans(ObjectProvider<GrpcClientPropagation> propagation) {
-        return new ChannelBeanPostProcessor(propagation::getObject);
+    static ChannelBeanPostProcessor concordatChannelBeans(
+            Environment environment, ObjectProvider<GrpcClientPropagation> propagation) {
+        return new ChannelBeanPostProcessor(StrictMode.of(environment), propagation::getObject);
     }
 }

@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.web.Callbacks;
 import dev.concordat.participant.internal.web.NoParticipantFilter;
 import dev.concordat.participant.internal.web.RefusalFilter;
 import dev.concordat.participant.internal.web.RefusalResolver;
+import dev.concordat.participant.internal.web.SnapshotVaryFilter;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,6 +61,13 @@ class ParticipantWebAutoConfiguration {
     @ConditionalOnMissingBean(name = "concordatRefusalFilter")
     FilterRegistrationBean<RefusalFilter> concordatRefusalFilter() {
         return registration(new RefusalFilter(), FILTER_ORDER + 1);
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "concordat.participant.snapshots", havingValue = "true")
+    @ConditionalOnMissingBean(name = "concordatSnapshotVaryFilter")
+    FilterRegistrationBean<SnapshotVaryFilter> concordatSnapshotVaryFilter() {
+        return registration(new SnapshotVaryFilter(), FILTER_ORDER + 1);
     }
 
     @Bean

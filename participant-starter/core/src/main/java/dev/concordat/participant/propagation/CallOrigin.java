@@ -50,10 +50,9 @@ final class CallOrigin {
     /** Opens one attempt, like {@link OutgoingCalls#open(URI, String)}; {@code existingMarker} is its read-only header. */
     Optional<LenientCall> open(
             String method, URI address, @Nullable String existingHeader, @Nullable String existingMarker) {
-        if (existingMarker != null && scope.snapshot().isPresent() && calls.isUnlisted(address)) {
-            // An outer client has matched the service name, which a load balancer has replaced with this address.
-            return SnapshotCall.open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs())
-                    .map(call -> wrap(call, address, null));
+        Optional<OutgoingCall> balanced = SnapshotCall.openBelowBalancer(calls, scope, address, existingMarker != null);
+        if (balanced.isPresent()) {
+            return balanced.map(call -> wrap(call, address, null));
         }
         if (stray && calls.isStrict() && needsBranch(address)) {
             Guards.WRITES.rejectStrayThread();

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.core.PriorityOrdered;
 
 /**
@@ -38,6 +39,11 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        AtomicBoolean probe = options.getOption(GrpcMapping.PROBE);
+        if (probe != null) {
+            probe.set(true);
+            return next.newCall(method, options);
+        }
         Optional<CallOrigin> origin = CallOrigin.current(calls);
         boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
         if ((origin.isEmpty() && unary) || options.getOption(PROPAGATED)) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -58,9 +59,10 @@ final class HttpComponentsCall {
     Optional<OutgoingCall> open(HttpRequest request) {
         Header existing = request.getFirstHeader(TransactionHeader.NAME);
         URI address = address(request);
-        Optional<OutgoingCall> opened = retries.next(
-                address,
-                () -> calls.open(scope, request.getMethod(), address, existing == null ? null : existing.getValue()));
+        Optional<OutgoingCall> opened = retries.next(address, () -> SnapshotCall.openBelowBalancer(
+                        calls, scope, address, request.containsHeader(ReadOnlyHeader.NAME))
+                .or(() -> calls.open(
+                        scope, request.getMethod(), address, existing == null ? null : existing.getValue())));
         opened.ifPresent(call -> {
             whole.add(call);
             OutgoingCall.REQUEST_HEADERS.forEach(request::removeHeaders);

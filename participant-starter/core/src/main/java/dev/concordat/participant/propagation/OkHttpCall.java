@@ -35,6 +35,10 @@ final class OkHttpCall {
         return origin;
     }
 
+    void onCallbackFailure(Throwable failure) {
+        whole.onFailure(failure);
+    }
+
     /** Runs the call above the application's interceptors and the cache. */
     Response run(Interceptor.Chain chain) throws IOException {
         Request request = chain.request();

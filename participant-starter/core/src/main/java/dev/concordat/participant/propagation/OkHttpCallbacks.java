@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.Dispatcher;
 import okhttp3.OkHttpClient;
@@ -28,9 +29,11 @@ final class OkHttpCallbacks extends AbstractExecutorService {
 
         private boolean claimed;
         private BranchScope.@Nullable Binding binding;
+        private Consumer<Throwable> onFailure = failure -> {};
 
-        void closeAtEnd(BranchScope.Binding open) {
+        void closeAtEnd(BranchScope.Binding open, Consumer<Throwable> onCallbackFailure) {
             binding = open;
+            onFailure = onCallbackFailure;
         }
     }
 
@@ -69,6 +72,9 @@ final class OkHttpCallbacks extends AbstractExecutorService {
             TASK.set(task);
             try {
                 work.run();
+            } catch (RuntimeException | Error e) {
+                task.onFailure.accept(e);
+                throw e;
             } finally {
                 TASK.set(outer);
                 if (task.binding != null) {

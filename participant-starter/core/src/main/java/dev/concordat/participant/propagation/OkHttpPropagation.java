@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
@@ -11,6 +12,7 @@ import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import okhttp3.Response;
 
 /**
@@ -73,6 +75,7 @@ public final class OkHttpPropagation {
                 .orElseGet(() -> seenAtStart && task.isPresent() ? BranchScope.bindNone() : () -> {});
         boolean keepBound = task.isPresent();
         try {
+            rejectWebSocketIfStrict(chain.request());
             Response response = call.isPresent() ? call.get().run(chain) : chain.proceed(chain.request());
             keepBound &= call.isEmpty() || !isEndless(response);
             return response;
@@ -85,10 +88,23 @@ public final class OkHttpPropagation {
         } finally {
             started.remove(chain.call());
             if (keepBound) {
-                task.orElseThrow().closeAtEnd(binding);
+                task.orElseThrow()
+                        .closeAtEnd(binding, failure -> call.ifPresent(found -> found.onCallbackFailure(failure)));
             } else {
                 binding.close();
             }
+        }
+    }
+
+    /** OkHttp has no hook for a WebSocket's messages, so any transaction could send one unnoticed. */
+    private void rejectWebSocketIfStrict(Request request) throws IOException {
+        if (calls.isStrict()
+                && "websocket".equalsIgnoreCase(request.header("Upgrade"))
+                && calls.isListed(request.url().uri())) {
+            throw new IOException("concordat.strict=true rejects the WebSocket "
+                    + CallTarget.of(request.url().uri())
+                    + ", because its messages cannot carry a global transaction. Give up atomicity for them by adding"
+                    + " its URL to concordat.propagation.excluded-hosts");
         }
     }
 

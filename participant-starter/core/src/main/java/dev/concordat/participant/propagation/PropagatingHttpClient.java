@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.Redirect;
+import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.Authenticator;
@@ -88,11 +89,14 @@ public final class PropagatingHttpClient extends HttpClient {
     }
 
     private Optional<OutgoingCall> open(HttpRequest request) {
-        return calls.open(
-                BranchScope.current().orElse(null),
-                request.method(),
-                request.uri(),
-                request.headers().firstValue(TransactionHeader.NAME).orElse(null));
+        BranchScope scope = BranchScope.current().orElse(null);
+        boolean hasMarker = request.headers().firstValue(ReadOnlyHeader.NAME).isPresent();
+        return SnapshotCall.openBelowBalancer(calls, scope, request.uri(), hasMarker)
+                .or(() -> calls.open(
+                        scope,
+                        request.method(),
+                        request.uri(),
+                        request.headers().firstValue(TransactionHeader.NAME).orElse(null)));
     }
 
     private HttpRequest withHeader(HttpRequest request, OutgoingCall call) {

@@ -7,6 +7,7 @@ import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.SnapshotHeader;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,17 @@ record SnapshotCall(BranchScope scope, SnapshotHeader snapshot, CallTarget targe
         SnapshotGuard.requireOpen(scope);
         scope.markRead();
         return Optional.of(new SnapshotCall(scope, scope.snapshot().orElseThrow(), target, acceptsStubs));
+    }
+
+    /**
+     * Opens the call of a low-level client for which an outer one has matched the service name, and a load balancer has
+     * replaced it with this address. Returns empty for any other call.
+     */
+    static Optional<OutgoingCall> openBelowBalancer(
+            OutgoingCalls calls, @Nullable BranchScope scope, URI address, boolean hasMarker) {
+        return hasMarker && scope != null && scope.snapshot().isPresent() && calls.isUnlisted(address)
+                ? open(scope, CallTarget.of(address), HostRules.Mode.LISTED, calls.acceptsStubs())
+                : Optional.empty();
     }
 
     @Override

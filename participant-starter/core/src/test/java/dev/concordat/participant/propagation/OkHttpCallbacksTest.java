@@ -46,6 +46,17 @@ class OkHttpCallbacksTest {
     }
 
     @Test
+    void aCallbackThatThrowsAborts() {
+        var unused = enqueue(() -> {
+            throw new IllegalStateException("cannot decode");
+        });
+
+        transaction.scope.tasks().awaitAll();
+
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @Test
     void aFailureCallbackRunsInTheTransaction() {
         server.close();
 

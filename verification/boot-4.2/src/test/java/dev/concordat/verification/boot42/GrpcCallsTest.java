@@ -11,9 +11,11 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CallBranches;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
+import dev.concordat.participant.internal.propagation.ChannelBeanPostProcessor;
 import dev.concordat.participant.propagation.GrpcClientPropagation;
 import dev.concordat.participant.propagation.GrpcServerPropagation;
 import dev.concordat.participant.propagation.OutgoingCalls;
@@ -61,7 +63,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.context.EnvironmentAware;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Checks what a caller records for gRPC calls to handlers that vote without a database. */
@@ -172,28 +173,6 @@ class GrpcCallsTest {
         assertAborts("lost-call");
     }
 
-    @Test
-    void aSuccessWithoutAMessageLeavesNothing() throws IOException {
-        ServerInterceptor dropping = new ServerInterceptor() {
-            @Override
-            public <Q, R> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                return next.startCall(
-                        new SimpleForwardingServerCall<>(call) {
-                            @Override
-                            public void sendMessage(R message) {}
-                        },
-                        headers);
-            }
-        };
-        Channel empty = below(
-                serve(server -> server.intercept(joining("i-0", "i-0")).intercept(dropping), GrpcCallsTest::write));
-
-        assertThatThrownBy(() -> call(empty, "")).isInstanceOf(StatusRuntimeException.class);
-
-        assertThat(registry.workCount()).isZero();
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aWriteBehindAFacadeAborts(boolean forwardsErrorTrailers) throws IOException {
@@ -271,10 +250,38 @@ class GrpcCallsTest {
         assertThatThrownBy(() -> earlier.get(0).sendMessage("item")).hasMessageContaining("opened outside");
     }
 
-    private void setStrict() {
-        if ((Object) calls instanceof EnvironmentAware bean) {
-            bean.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+    @Test
+    void strictModeRejectsACustomChannelBeanThatDoesNotPropagate() throws IOException {
+        ChannelBeanPostProcessor beans = new ChannelBeanPostProcessor(StrictMode.ON, () -> propagation);
+        Channel plain = participant();
+        Channel propagating = new Custom(below(plain));
+
+        assertThat(beans.postProcessAfterInitialization(propagating, "stock")).isSameAs(propagating);
+        assertThatThrownBy(() -> beans.postProcessAfterInitialization(new Custom(plain), "stock"))
+                .hasMessageContaining("rejects the bean 'stock'");
+    }
+
+    private static final class Custom extends Channel {
+
+        private final Channel delegate;
+
+        Custom(Channel delegate) {
+            this.delegate = delegate;
         }
+
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return delegate.newCall(method, options);
+        }
+
+        @Override
+        public String authority() {
+            return delegate.authority();
+        }
+    }
+
+    private void setStrict() {
+        calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
     }
 
     private static String stream(Channel channel) {

@@ -3,12 +3,14 @@ package dev.concordat.participant.internal.grpc;
 import dev.concordat.participant.internal.incoming.ParticipantMarker;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.UnverifiedRoute;
+import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the headers and status codes of the HTTP contract to gRPC metadata and statuses. */
@@ -22,6 +24,9 @@ public final class GrpcMapping {
 
     /** The trailer in which an instance that returns {@link #HELD_ELSEWHERE} names itself. */
     public static final String INSTANCE = "concordat-instance";
+
+    /** Marks a call that is never started. The starter's interceptor sets its value, to show that a channel has it. */
+    public static final CallOptions.Key<AtomicBoolean> PROBE = CallOptions.Key.create("concordat-probe");
 
     /** Replaces {@code OK} on an {@link UnverifiedRoute}. */
     public static final Status UNVERIFIED = Status.FAILED_PRECONDITION.withDescription(UnverifiedRoute.DESCRIPTION);

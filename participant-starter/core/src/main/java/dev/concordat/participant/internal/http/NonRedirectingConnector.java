@@ -27,6 +27,7 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
 
     private final ClientHttpConnector configured;
     private final Supplier<ClientHttpConnector> nonRedirecting;
+    private final Supplier<Boolean> redirectsDisabled;
     private final boolean followRedirects;
 
     /** Creates a connector; the parameters correspond to those of {@link NonRedirectingRequestFactory}. */
@@ -34,6 +35,7 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
             ClientHttpConnector configured, Supplier<ClientHttpConnector> nonRedirecting, boolean followRedirects) {
         this.configured = configured;
         this.nonRedirecting = SingletonSupplier.of(nonRedirecting);
+        this.redirectsDisabled = SingletonSupplier.of(() -> canDisableRedirects(this.nonRedirecting.get()));
         this.followRedirects = followRedirects;
     }
 
@@ -59,7 +61,7 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
                 return configured.connect(method, uri, callback);
             }
             ClientHttpConnector connector = nonRedirecting.get();
-            if (!SUPPORTED_CONNECTORS.contains(connector.getClass().getName())) {
+            if (!redirectsDisabled.get()) {
                 return connector.connect(method, uri, callback);
             }
             marker.redirectLeftToFilter = followRedirects;
@@ -68,6 +70,10 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
                 return callback.apply(request);
             });
         });
+    }
+
+    private static boolean canDisableRedirects(ClientHttpConnector connector) {
+        return SUPPORTED_CONNECTORS.contains(connector.getClass().getName()) && !ClientRedirects.areFollowed(connector);
     }
 
     private static void markRedirectsReported(ClientHttpRequest request) {

@@ -28,6 +28,8 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
 
     private final ClientHttpRequestFactory configured;
     private final Supplier<ClientHttpRequestFactory> nonRedirecting;
+    private final Supplier<Boolean> redirectsDisabled =
+            SingletonSupplier.of(() -> isSupported() && !ClientRedirects.areFollowed(nonRedirecting()));
     private final boolean followRedirects;
 
     /**
@@ -66,6 +68,10 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
     }
 
     public boolean canDisableRedirects() {
+        return redirectsDisabled.get();
+    }
+
+    private boolean isSupported() {
         Class<?> type = nonRedirecting().getClass();
         // Boot's variant of SimpleClientHttpRequestFactory is a nested subclass.
         return SUPPORTED_FACTORIES.contains(type.getName())
