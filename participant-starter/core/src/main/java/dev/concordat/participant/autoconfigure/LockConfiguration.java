@@ -7,12 +7,14 @@ import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.lifecycle.LeaseTerms;
 import dev.concordat.participant.internal.lock.CoordinatorTimedLocks;
 import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
 import dev.concordat.participant.internal.lock.CoordinatorWaitReporter;
 import dev.concordat.participant.internal.lock.IntegrationLockRegistry;
 import dev.concordat.participant.internal.lock.ShedLockProvider;
 import dev.concordat.participant.internal.properties.LockProperties;
+import dev.concordat.participant.internal.saga.SagaLocks;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.FencingTokens;
 import java.util.function.Supplier;
@@ -37,10 +39,19 @@ class LockConfiguration {
     @Bean
     @ConditionalOnMissingBean
     TransactionLocks concordatTransactionLocks(
-            ObjectProvider<CoordinatorClient> coordinators, Identity identity, LockProperties properties) {
+            ObjectProvider<CoordinatorClient> coordinators,
+            ObjectProvider<Clusters> clusters,
+            ObjectProvider<LeaseTerms> lease,
+            Identity identity,
+            LockProperties properties) {
         return identity.missingSetting() != null
                 ? TransactionLocks.UNAVAILABLE
-                : new CoordinatorTransactionLocks(client(coordinators), identity.participant(), properties.maxWait());
+                : new SagaLocks(
+                        new CoordinatorTransactionLocks(
+                                client(coordinators), identity.participant(), properties.maxWait()),
+                        SingletonSupplier.of(() -> clusters.getObject())::obtain,
+                        identity.participant(),
+                        () -> lease.stream().anyMatch(terms -> terms.request() != null));
     }
 
     @Bean

@@ -19,6 +19,7 @@ import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
 import dev.concordat.participant.internal.resource.StoredKeys;
+import dev.concordat.participant.internal.saga.HolderLinks;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.OutcomeListener;
 import dev.concordat.participant.spi.ParticipantResource;
@@ -79,6 +80,7 @@ class ResourceConfiguration {
         // A saga guards the prepared branches of any service, also of one without TCC methods.
         resources.addStateless(new LockGuards(
                 branch -> clusters.getObject().ownerOf(branch).client(), router, identity.participant()));
+        resources.addStateless(new HolderLinks(clusters::getObject));
         return router;
     }
 

@@ -120,7 +120,7 @@ abstract class TccCases {
                 .filteredOn(effect -> effect.startsWith(item + " void"))
                 .first()
                 .asString()
-                .contains(":r1.");
+                .contains(":t1.");
     }
 
     @Test

@@ -374,7 +374,7 @@ class SagaIT {
 
         assertThat(output.getAll())
                 .containsOnlyOnce(id + ", listed=")
-                .contains(id + ", listed=[2.0s.0tcc, r1.1.0s.0tcc]");
+                .contains(id + ", listed=[2.0s.0tcc, t1.1.0s.0tcc]");
         assertThat(journalWhen("committed")).containsExactlyInAnyOrder("try b", "try c", "confirm b", "confirm c");
     }
 
@@ -450,13 +450,13 @@ class SagaIT {
 
     @Test
     @Tag("exhaustive")
-    void sagaIsSuspendedOnlyIfItCanBeResumedWithinTheBranchLimit() {
-        String id = agency.beginLong(trip, "a, ".repeat(62) + "suspend");
+    void sagaAtTheBranchLimitIsSuspendedAndResumed() {
+        String id = agency.beginLong(trip, "a, ".repeat(64) + "suspend");
 
-        assertThatThrownBy(() -> agency.resume(trip, id, "suspend"))
-                .hasMessageContaining("need two of its 64 branches");
+        agency.resume(trip, id, "suspend");
+        assertThatThrownBy(() -> agency.resume(trip, id, "fail")).hasMessageContaining("planned");
 
-        assertCancelled(Collections.nCopies(62, "a").toArray(String[]::new));
+        assertCancelled(Collections.nCopies(64, "a").toArray(String[]::new));
     }
 
     @Test

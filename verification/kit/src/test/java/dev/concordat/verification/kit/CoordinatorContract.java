@@ -17,6 +17,8 @@ import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.ResumeRequest;
+import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.internal.json.Json;
@@ -33,7 +35,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,15 +145,42 @@ abstract class CoordinatorContract {
     }
 
     @Test
-    void onlyOneInstanceNameClaimsABranch() {
-        beginSaga(Duration.ofDays(30));
+    void requestsTakeTurnsInASaga() {
+        beginSaga(Duration.ofDays(30), "1");
 
-        assertThat(Stream.of("first", "first", "second").map(instance -> send(
-                                "POST",
-                                path + "/branches",
-                                new BranchRequest("resumed.1", participant, "read-only", null, instance))
-                        .status()))
-                .containsExactly(201, 200, 409);
+        assertThat(List.of(resume(1, "a"), suspend(0, null, branch("1", "prepared")), suspend(0, null)))
+                .containsExactly(409, 200, 200);
+        assertThat(send("GET", "/v1/sagas/" + id, null).text("state")).isEqualTo("suspended");
+        assertThat(List.of(resume(1, "a"), resume(1, "a"), resume(1, "b"), suspend(1, "b"), suspend(0, null)))
+                .containsExactly(200, 200, 409, 409, 200);
+        assertThat(send("GET", "/v1/sagas/" + id, null).text("state")).isEqualTo("running");
+        assertThat(List.of(suspend(1, "a"), resume(1, "a"), suspend(2, "late"), resume(2, "late"), resume(3, "c")))
+                .containsExactly(200, 409, 200, 409, 200);
+        assertThat(states()).containsExactly("prepared");
+    }
+
+    @Test
+    void resumeAbortsASagaWhoseTurnHasExpired() {
+        beginSaga(Duration.ofDays(30));
+        suspend(0, null);
+        send("POST", "/v1/sagas/" + id + "/resume", new ResumeRequest(1, "a", Duration.ofMillis(1)));
+
+        await().until(() ->
+                resume(0, "b") == 409 && !send("GET", path, null).text("status").equals("active"));
+
+        assertThat(send("POST", "/v1/sagas/" + id + "/suspend", new SuspendRequest(1, "a", null))
+                        .problem())
+                .isEqualTo("409 transaction-aborted requested");
+    }
+
+    private int suspend(int turn, @Nullable String claim, BranchRequest... votes) {
+        return send("POST", "/v1/sagas/" + id + "/suspend", new SuspendRequest(turn, claim, List.of(votes)))
+                .status();
+    }
+
+    private int resume(int turn, String claim) {
+        return send("POST", "/v1/sagas/" + id + "/resume", new ResumeRequest(turn, claim, Duration.ofMinutes(5)))
+                .status();
     }
 
     private void beginSaga(Duration timeout, String... steps) {

@@ -21,6 +21,11 @@ public interface SagaContext {
 
     boolean isSuspensionRequested();
 
+    /** Whether this scope has resumed the saga for a method whose body has not started. A failure then leaves the saga suspended. */
+    boolean isBeforeBody();
+
+    void setBeforeBody(boolean before);
+
     /** Returns the prefix that keeps this request's ids apart from those of earlier ones; empty unless it has resumed the saga. */
     Optional<BranchId> resumptionPrefix();
 

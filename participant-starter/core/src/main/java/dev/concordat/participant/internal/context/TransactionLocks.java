@@ -19,4 +19,9 @@ public interface TransactionLocks {
      * @param maxWait null for {@code concordat.locks.max-wait}
      */
     void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait);
+
+    /** Whether a saga outside the default cluster can acquire locks. */
+    default boolean servesEverySaga() {
+        return false;
+    }
 }

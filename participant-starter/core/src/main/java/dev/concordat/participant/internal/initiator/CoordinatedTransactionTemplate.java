@@ -63,6 +63,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** Sets where transactions acquire their locks, and returns this template. */
     public CoordinatedTransactionTemplate withLocks(TransactionLocks source) {
         locks = source;
+        initiator.setLocks(source);
         return this;
     }
 
@@ -197,11 +198,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private <T extends @Nullable Object, E extends Throwable> T run(
             BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         T result;
-        boolean started = false;
         BranchScope.Binding binding = scope.bind();
         try {
             Guards.WRITES.lock(scope, options.locks(), options.lockWait());
-            started = true;
+            scope.saga().ifPresent(saga -> saga.setBeforeBody(false));
             result = callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
@@ -210,10 +210,13 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             if (onePhaseResult.isPresent()) {
                 PersistenceContextCleaner.clear();
                 OnePhaseCommits.replaceFailure(onePhaseResult.get(), thrown);
-            } else if (!started && options.resume() != null) {
-                // A busy lock must not undo the earlier requests, because this one can be retried.
+            } else if (RollbackRules.isBeforeBody(scope, options)) {
+                // A busy lock or an invalid argument must not undo the earlier requests, because this one can be
+                // retried.
                 scope.saga().ifPresent(SagaContext::requestSuspension);
-                completeAfterException(thrown, scope, options);
+                if (!initiator.suspendIfUnchanged(scope, thrown)) {
+                    completeAfterException(thrown, scope, options);
+                }
             } else if (RollbackRules.aborts(scope, options, thrown)) {
                 PersistenceContextCleaner.clear();
                 initiator.abortAfterFailure(scope, thrown);

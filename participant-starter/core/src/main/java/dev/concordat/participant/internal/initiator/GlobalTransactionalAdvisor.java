@@ -39,6 +39,18 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
         };
     }
 
+    /** Matches the methods that resume a saga. */
+    Pointcut resumeMethods() {
+        return new StaticMethodMatcherPointcut() {
+            @Override
+            public boolean matches(Method method, Class<?> type) {
+                return source.attributes(method, type)
+                        .filter(found -> found.resume() != null)
+                        .isPresent();
+            }
+        };
+    }
+
     /** Whether a method that has been advised so far has an idempotency key. */
     public boolean hasIdempotencyKeys() {
         return source.hasIdempotencyKeys();

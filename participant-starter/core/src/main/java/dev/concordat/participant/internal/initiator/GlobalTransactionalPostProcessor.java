@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
@@ -62,6 +63,7 @@ public final class GlobalTransactionalPostProcessor
         validator.check(ClassUtils.getUserClass(type));
         if (bean instanceof Advised proxy) {
             placeAdvisor(proxy, name);
+            adviseResumeMethods(proxy, type);
             return bean;
         }
         if (bean instanceof SpringProxy) {
@@ -94,6 +96,13 @@ public final class GlobalTransactionalPostProcessor
         }
     }
 
+    private void adviseResumeMethods(Advised proxy, Class<?> type) {
+        Pointcut methods = advisor.get().resumeMethods();
+        if (!proxy.isFrozen() && AopUtils.canApply(methods, type)) {
+            ResumeAdvice.addTo(proxy, methods);
+        }
+    }
+
     static int indexOf(Advised proxy, Class<? extends Advice> adviceType) {
         Advisor[] advisors = proxy.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
@@ -109,6 +118,7 @@ public final class GlobalTransactionalPostProcessor
         ProxyFactory factory = new ProxyFactory(bean);
         factory.setProxyTargetClass(true);
         factory.addAdvisor(advisor.get());
+        adviseResumeMethods(factory, bean.getClass());
         return factory.getProxy(loader);
     }
 }

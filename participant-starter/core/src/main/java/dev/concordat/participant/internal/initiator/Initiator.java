@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.saga.Sagas;
 import dev.concordat.protocol.AbortHeader;
@@ -57,6 +58,7 @@ final class Initiator {
     private final Sagas sagas;
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
     private volatile boolean closed;
+    private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
 
     Initiator(CoordinatorClient coordinators, InitiatorSettings settings) {
         this(Clusters.of(coordinators), settings, new IncompleteCommits(), () -> OwnBranches.NONE);
@@ -97,7 +99,7 @@ final class Initiator {
                     case ON_RETURN -> PrepareMode.ON_RETURN;
                     case ON_REQUEST -> PrepareMode.ON_REQUEST;
                 };
-        boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
+        boolean locking = !options.locks().isEmpty() || options.lockWait() != null || mayLockLater(options);
         return new BranchScope(
                 id,
                 registry,
@@ -105,6 +107,18 @@ final class Initiator {
                 System::nanoTime,
                 prepare,
                 locking ? clusters.defaultOwner() : clusters.choose(id));
+    }
+
+    /** Whether a request that resumes this saga could acquire locks only if it runs in the default cluster. */
+    private boolean mayLockLater(GlobalTransactionOptions options) {
+        return options.saga()
+                && clusters.hasMultiple()
+                && clusters.anyAvailable().equals(clusters.defaultCluster())
+                && !locks.servesEverySaga();
+    }
+
+    void setLocks(TransactionLocks source) {
+        locks = source;
     }
 
     /** Begins or resumes a saga at the coordinators, now that the work is certain to run. Returns the scope of the work. */
@@ -172,6 +186,31 @@ final class Initiator {
             abortInBackground(scope, "outcome-unknown: the saga's suspension was not confirmed", branches, failure);
         }
         return failure == null ? new CompletionPlan.Step.Completed() : CompletionPlan.afterCommit(branches, failure);
+    }
+
+    /**
+     * Suspends a resumed saga again, even if the scope is rollback-only. Returns false instead if the scope has added work to it.
+     * Unless the coordinators have aborted the saga, the caller must see {@code cause}.
+     */
+    boolean suspendIfUnchanged(BranchScope scope, Throwable cause) {
+        scope.tasks().awaitAll();
+        scope.saga().ifPresent(SagaContext::checkLostCalls);
+        BranchRegistry registry = scope.branches();
+        if ((registry.hasLeftOutBranches() && registry.globalAbortCause().isPresent())
+                || registry.branchesToAbort().stream()
+                        .anyMatch(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))) {
+            return false;
+        }
+        scope.enlistments().endAll(HeldEnlistment.Outcome.ABORTED);
+        registry.seal();
+        CommitReply failure = sagas.suspend(scope, List.of()).orElse(null);
+        if (failure instanceof CommitReply.Aborted aborted) {
+            throw new GlobalTransactionAbortedException(scope.transaction(), aborted.reason(), null, cause);
+        }
+        if (failure != null) {
+            cause.addSuppressed(new UnknownOutcomeException(scope.transaction(), failure.toString(), null));
+        }
+        return true;
     }
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */

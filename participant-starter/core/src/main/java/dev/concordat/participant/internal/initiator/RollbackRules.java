@@ -11,9 +11,18 @@ public final class RollbackRules {
 
     /** A suspension commits nothing, so after {@code suspend()} Spring's rule applies: a checked exception does not abort. */
     public static boolean aborts(BranchScope scope, GlobalTransactionOptions options, Throwable thrown) {
+        if (isBeforeBody(scope, options)) {
+            return true;
+        }
         boolean suspending =
                 scope.saga().filter(SagaContext::isSuspensionRequested).isPresent();
         return (suspending ? withoutSaga(options) : options).abortsOn(thrown);
+    }
+
+    /** Whether a call has resumed a saga, and its body has not started. Its failure then ends only this call, whatever the exception. */
+    static boolean isBeforeBody(BranchScope scope, GlobalTransactionOptions options) {
+        return options.resume() != null
+                && scope.saga().filter(SagaContext::isBeforeBody).isPresent();
     }
 
     private static GlobalTransactionOptions withoutSaga(GlobalTransactionOptions options) {

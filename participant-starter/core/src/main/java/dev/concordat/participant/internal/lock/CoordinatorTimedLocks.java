@@ -21,6 +21,9 @@ import org.springframework.dao.CannotAcquireLockException;
 /** Acquires timed locks at the default cluster. Thread-safe. */
 public final class CoordinatorTimedLocks implements DistributedLocks, AutoCloseable {
 
+    /** A saga may be resumed while the release that its suspension has triggered still holds the mutex. */
+    private static final Duration RELEASE_TIME = Duration.ofSeconds(2);
+
     private final AbandonedRequests abandoned = new AbandonedRequests();
     private final Grants grants;
     private final AcquiredLock.Context context;
@@ -82,7 +85,10 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
             TransactionId id, @Nullable TransactionWatch transaction, LockName name, Duration ttl, Duration maxWait)
             throws InterruptedException {
         long begin = System.nanoTime();
-        Grant mutex = grants.acquire(AuxiliaryLocks.mutex(id, name), Collections.max(List.of(ttl, maxWait)), maxWait)
+        Duration mutexWait = transaction != null && transaction.scope().saga().isPresent()
+                ? Collections.max(List.of(maxWait, RELEASE_TIME))
+                : maxWait;
+        Grant mutex = grants.acquire(AuxiliaryLocks.mutex(id, name), Collections.max(List.of(ttl, maxWait)), mutexWait)
                 .orElse(null);
         if (mutex == null) {
             return Optional.empty();

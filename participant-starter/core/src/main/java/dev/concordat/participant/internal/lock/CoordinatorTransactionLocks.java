@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import java.time.Duration;
 import java.util.Collections;
@@ -37,28 +38,41 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
 
     @Override
     public void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
+        acquire(scope, names, maxWait, () -> {
+            if (scope.key(ANY_BRANCH).cluster() != null) {
+                throw new IllegalTransactionStateException(
+                        "The lock " + names + " belongs to the default cluster, but transaction " + scope.transaction()
+                                + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster");
+            }
+            return scope.transaction();
+        });
+    }
+
+    /** Acquires the locks for {@code holder}, a transaction of the default cluster that lasts as long as that of the scope. */
+    public void acquire(
+            BranchScope scope, List<String> names, @Nullable Duration maxWait, Supplier<TransactionId> holder) {
         List<String> locks = names.stream()
                 .map(name -> new LockName(name).value())
                 .distinct()
                 .toList();
-        if (scope.key(ANY_BRANCH).cluster() != null) {
-            throw new IllegalTransactionStateException(
-                    "The lock " + locks + " belongs to the default cluster, but transaction " + scope.transaction()
-                            + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster");
-        }
         if (scope.branches().isSealed()) {
             throw new IllegalTransactionStateException("Transaction " + scope.transaction()
                     + " has ended in this service, so it cannot acquire the lock " + locks);
         }
-        request(scope, locks, maxWait, scope.timeLeft());
+        request(scope, holder.get(), locks, maxWait, scope.timeLeft());
     }
 
-    /** Requests the locks at this instance's cluster, which must be that of the transaction. */
-    void request(BranchScope scope, List<String> locks, @Nullable Duration maxWait, Duration maxTimeout) {
+    /** Requests the locks at this instance's cluster, which must be that of the holder. */
+    void request(
+            BranchScope scope,
+            TransactionId holder,
+            List<String> locks,
+            @Nullable Duration maxWait,
+            Duration maxTimeout) {
         // The request begins the transaction at the coordinators even if it fails.
         scope.branches().requireDecision();
         Duration wait = Collections.min(List.of(Objects.requireNonNullElse(maxWait, defaultWait), scope.timeLeft()));
-        LockClient.Reply reply = send(scope, locks, wait, maxTimeout);
+        LockClient.Reply reply = send(scope, holder, locks, wait, maxTimeout);
         switch (reply.problem()) {
             case "" -> {}
             case "lock-held" ->
@@ -73,12 +87,13 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
         }
     }
 
-    private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait, Duration maxTimeout) {
+    private LockClient.Reply send(
+            BranchScope scope, TransactionId holder, List<String> locks, Duration wait, Duration maxTimeout) {
         String callee = scope.branches().ownBranch().isPresent() ? participant.value() : null;
         try {
             return client.get()
                     .acquire(
-                            scope.transaction(),
+                            holder,
                             wait,
                             remaining -> new TransactionLocksRequest(
                                     locks,

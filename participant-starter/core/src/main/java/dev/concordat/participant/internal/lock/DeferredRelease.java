@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a released timed lock until its global transaction has finished. One thread at a time may advance it. */
+/** Keeps a released timed lock until its global transaction has finished or is suspended. One thread at a time may advance it. */
 final class DeferredRelease {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeferredRelease.class);
@@ -29,6 +29,7 @@ final class DeferredRelease {
     private long renewedAt;
     private @Nullable Grant marker;
     private boolean finished;
+    private boolean outlastsDeadline = true;
     private volatile @Nullable Long expectedAt;
 
     DeferredRelease(LockName name, Grant grant, Duration delay, Grants grants, TransactionWatch transaction) {
@@ -47,6 +48,7 @@ final class DeferredRelease {
 
     /** Extends the lock and lets the transaction acquire it again. Returns false if the lock has ended. */
     boolean begin() throws InterruptedException {
+        outlastsDeadline = transaction.mayCommitPrepared();
         if (!renew()) {
             return false;
         }
@@ -87,19 +89,27 @@ final class DeferredRelease {
         // A thread that acquired the lock again may hold it beyond the transaction.
         Optional<Grant> mutex =
                 grants.acquire(AuxiliaryLocks.mutex(transaction.scope().transaction(), name), ttl(), maxWait);
-        if (mutex.isPresent()) {
-            marker.release();
-            grant.release();
+        if (mutex.isEmpty()) {
+            return false;
+        }
+        try {
+            // A request may have resumed the saga and used the lock meanwhile.
+            finished = transaction.scope().saga().isEmpty() || transaction.hasFinished();
+            if (finished) {
+                marker.release();
+                grant.release();
+            }
+            return finished;
+        } finally {
             mutex.get().release();
         }
-        return mutex.isPresent();
     }
 
-    /** Returns how long to wait for a release that is imminent, because the transaction was just decided. Thread-safe. */
+    /** Returns how long to wait for a release that is imminent, because the transaction was just decided or suspended. Thread-safe. */
     Duration expectedWait() {
         Long deadline = expectedAt;
         if (deadline == null) {
-            if (delay().toMillis() > 0 || !transaction.isDecided()) {
+            if (delay().toMillis() > 0 || !transaction.isEnding()) {
                 return Duration.ZERO;
             }
             deadline = System.nanoTime() + PHASE_TWO_WAIT.toNanos();
@@ -138,7 +148,8 @@ final class DeferredRelease {
     }
 
     private Duration desiredTtl() {
-        return Collections.max(List.of(transaction.scope().timeLeft().plus(MARGIN), delay()));
+        Duration timeLeft = outlastsDeadline ? transaction.scope().timeLeft() : Duration.ZERO;
+        return Collections.max(List.of(timeLeft.plus(MARGIN), delay()));
     }
 
     private Duration delay() {

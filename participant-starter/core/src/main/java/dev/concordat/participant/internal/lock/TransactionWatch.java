@@ -13,10 +13,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Observes the end of a global transaction, which needs neither its ownership nor a branch in it. Thread-safe. */
+/** Observes the end of a global transaction, or the suspension of a saga without prepared branches. That needs neither its ownership nor a branch in it. Thread-safe. */
 final class TransactionWatch {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** After a suspension, the deferred releases of earlier requests each hold the completion lock for a moment. */
+    private static final Duration SAGA_WAIT = Duration.ofSeconds(10);
+
     private static final Pattern TIMEOUT_LIMIT = Pattern.compile("timeout .* at most (PT[0-9.HM]*[HMS])");
 
     private final BranchScope scope;
@@ -63,7 +66,12 @@ final class TransactionWatch {
 
     private void requestCompletion(Duration maxTimeout) {
         new CoordinatorTransactionLocks(cluster::locks, participant, Duration.ZERO)
-                .request(scope, List.of(completion.value()), null, maxTimeout);
+                .request(
+                        scope,
+                        scope.transaction(),
+                        List.of(completion.value()),
+                        scope.saga().isPresent() ? SAGA_WAIT : null,
+                        maxTimeout);
     }
 
     boolean hasFinished() {
@@ -78,11 +86,23 @@ final class TransactionWatch {
     }
 
     /** Whether the transaction is known to be decided. */
-    boolean isDecided() {
+    private boolean isDecided() {
         Inquiry inquiry = new Inquiry(scope.transaction().value(), "1", null, participant.value());
         return cluster.outcomes(List.of(inquiry), TIMEOUT).stream()
                 .flatMap(response -> response.outcomes().stream())
                 .anyMatch(found -> Outcome.fromWire(found.outcome()) != Outcome.PENDING);
+    }
+
+    /** Whether the transaction is known to be decided, or this scope has suspended it. */
+    boolean isEnding() {
+        return scope.saga()
+                .map(saga -> !isOpen() && (saga.isSuspensionRequested() || isDecided()))
+                .orElseGet(this::isDecided);
+    }
+
+    /** Whether the transaction may commit a prepared branch. A long saga cannot, so it returns abort for any unlisted branch. */
+    boolean mayCommitPrepared() {
+        return scope.saga().isEmpty() || !isOpen() || !isDecided();
     }
 
     /** Aborts the transaction, unless it has already left this scope. */

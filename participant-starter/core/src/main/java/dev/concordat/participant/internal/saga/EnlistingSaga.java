@@ -26,6 +26,7 @@ final class EnlistingSaga implements SagaContext {
     private final Suspensions.@Nullable Claim claim;
     private final Set<BranchId> guarded = ConcurrentHashMap.newKeySet();
     private volatile boolean suspensionRequested;
+    private volatile boolean beforeBody;
 
     /** {@code claim} is null unless the scope has resumed the saga. */
     EnlistingSaga(
@@ -37,6 +38,7 @@ final class EnlistingSaga implements SagaContext {
         this.coordinators = coordinators;
         this.participant = participant;
         this.claim = claim;
+        this.beforeBody = claim != null;
     }
 
     @Override
@@ -111,5 +113,19 @@ final class EnlistingSaga implements SagaContext {
     @Override
     public Optional<BranchId> resumptionPrefix() {
         return Optional.ofNullable(claim).map(Suspensions.Claim::prefix);
+    }
+
+    Suspensions.@Nullable Claim claim() {
+        return claim;
+    }
+
+    @Override
+    public boolean isBeforeBody() {
+        return beforeBody;
+    }
+
+    @Override
+    public void setBeforeBody(boolean before) {
+        beforeBody = before;
     }
 }

@@ -101,7 +101,8 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
 
     /** Stores the votes of the scope's branches and leaves the saga open. Returns empty if that has succeeded. */
     public Optional<CommitReply> suspend(BranchScope scope, List<BranchRequest> branches) {
-        return new Suspensions(clusters, participant).suspend(scope, branches);
+        Suspensions.Claim claim = scope.saga().orElse(null) instanceof EnlistingSaga saga ? saga.claim() : null;
+        return new Suspensions(clusters, participant).suspend(scope, claim, branches);
     }
 
     private void initiate(BranchScope scope, Suspensions.@Nullable Claim claim) {

@@ -11,11 +11,12 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.SagaContext.EarlierBranches;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.request.CommitReply;
-import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
-import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ResumeRequest;
+import dev.concordat.protocol.SagaView;
+import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -28,65 +29,69 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one request at a time run in a saga (ADR 82). Otherwise a commit could cancel the steps of a request that has not stored its
- * votes yet. The n-th suspension ends with the read-only branch {@code suspended.n}, and the one request that enlists {@code resumed.n}
- * continues. Thread-safe.
+ * Lets one request at a time run in a saga (ADR 84). Otherwise a commit could cancel the steps of a request that has not stored its
+ * votes yet. Thread-safe.
  */
 record Suspensions(Clusters clusters, ParticipantName participant) {
 
-    private static final String SUSPENDED = "suspended.";
-    private static final String RESUMED = "resumed.";
+    static final String DIED = "the request that resumed the saga has died or exceeded its timeout";
 
     /** A callback may arrive before the request that caused it has suspended the saga. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     private static final long PAUSE_MILLIS = 50;
-    private static final Duration ABORT_BUDGET = Duration.ofSeconds(10);
 
-    /** The instance name of a claim: its expiry in epoch milliseconds, and a random part. */
-    private static final Pattern CLAIM_NAME = Pattern.compile("(\\d{1,18}):.+");
-
-    /** The right to continue a saga, with branch ids below {@code prefix}. */
-    record Claim(OwningCluster cluster, Instant deadline, BranchId prefix, EarlierBranches earlier) {}
+    /**
+     * The right to continue a saga, with branch ids below {@code prefix}.
+     *
+     * @param turn null if it was claimed with a marker
+     */
+    record Claim(
+            OwningCluster cluster,
+            Instant deadline,
+            BranchId prefix,
+            EarlierBranches earlier,
+            @Nullable ResumeRequest turn) {}
 
     private record Found(Cluster cluster, JsonValue view) {}
 
-    Optional<CommitReply> suspend(BranchScope scope, List<BranchRequest> branches) {
-        SagaClient coordinators = clusters.get(scope.cluster()).client().sagas();
-        Optional<SagaClient.Reply> rejected = branches.stream()
-                .map(branch -> coordinators.enlist(scope.transaction(), branch))
-                .filter(reply -> !reply.isOk())
-                .findFirst();
-        SagaClient.Reply view =
-                rejected.filter(SagaClient.Reply::isLost).orElseGet(() -> coordinators.find(scope.transaction()));
-        if (view.isOk() && view.body().hasNonNull("reason")) {
-            return Optional.of(
-                    new CommitReply.Aborted(view.body().path("reason").asString("")));
+    /** Ends the turn in the way in which it was claimed. {@code claim} is null in the request that began the saga. */
+    Optional<CommitReply> suspend(BranchScope scope, @Nullable Claim claim, List<BranchRequest> branches) {
+        Cluster cluster = clusters.get(scope.cluster());
+        ResumeRequest turn = claim == null ? null : claim.turn();
+        if (claim != null && turn == null) {
+            return markers(cluster, scope.transaction()).suspend(branches);
         }
-        if (rejected.isPresent() || !view.isOk()) {
-            SagaClient.Reply failure = rejected.orElse(view);
-            return notSuspended(failure.abortReason(), failure.detail());
+        SagaClient.Reply reply = cluster.client()
+                .sagas()
+                .suspend(
+                        scope.transaction(),
+                        turn == null
+                                ? new SuspendRequest(0, null, branches)
+                                : new SuspendRequest(turn.turn(), turn.claim(), branches));
+        if (reply.isUnsupported() && claim == null) {
+            return markers(cluster, scope.transaction()).suspend(branches);
         }
-        if (view.body().path("branches").valueStream().count() + 2 > Limits.MAX_BRANCHES) {
-            return notSuspended(
-                    AbortHeader.TOO_LARGE,
-                    "suspending and resuming need two of its " + Limits.MAX_BRANCHES + " branches");
+        if (reply.isOk()) {
+            return Optional.empty();
         }
-        SagaClient.Reply marked =
-                coordinators.enlist(scope.transaction(), marker(SUSPENDED + (count(view.body(), RESUMED) + 1), null));
-        // Despite a rejection, an earlier attempt may have succeeded, after which another request could commit.
-        return marked.isOk()
-                ? Optional.empty()
-                : Optional.of(new CommitReply.Unknown("the saga's suspension was not confirmed: " + marked.detail()));
+        if (reply.isUncertain()) {
+            return notConfirmed(reply);
+        }
+        return reasonOf(reply.body())
+                .<CommitReply>map(CommitReply.Aborted::new)
+                .or(() -> notSuspended(reply.abortReason(), reply.detail()));
     }
 
-    private static Optional<CommitReply> notSuspended(String reason, String cause) {
+    static Optional<CommitReply> notSuspended(String reason, String cause) {
         return Optional.of(new CommitReply.NothingDecided(reason, "the saga could not be suspended: " + cause));
+    }
+
+    static Optional<CommitReply> notConfirmed(SagaClient.Reply reply) {
+        return Optional.of(new CommitReply.Unknown("the saga's suspension was not confirmed: " + reply.detail()));
     }
 
     Claim claim(TransactionId id, Duration timeout) {
@@ -94,38 +99,84 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         Found found;
         do {
             found = findActive(id);
-            long number = count(found.view(), SUSPENDED);
-            if (number > count(found.view(), RESUMED) && tryClaim(id, found.cluster(), number, timeout)) {
-                return new Claim(
-                        clusters.hasMultiple() ? found.cluster().asOwner(true) : clusters.defaultOwner(),
-                        Instant.parse(found.view().path("deadline").asString("")),
-                        new BranchId("r" + number),
-                        earlierBranches(found.view()));
+            Optional<Claim> claim = tryClaim(id, found, timeout);
+            if (claim.isPresent()) {
+                return claim.get();
             }
         } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
         abortIfTimedOut(id, found);
         throw notResumed(id, State.RUNNING, "another request is running in it. Retry later");
     }
 
-    /**
-     * Treats a request that has exceeded its timeout as failed. Another must not replace it: that one would see its steps, which a
-     * commit then cancels.
-     */
-    private static void abortIfTimedOut(TransactionId id, Found found) {
-        String current = RESUMED + count(found.view(), SUSPENDED);
-        boolean timedOut = found.view()
-                .path("branches")
-                .valueStream()
-                .filter(branch -> branch.path("branch").asString("").equals(current))
-                .map(branch -> CLAIM_NAME.matcher(branch.path("instance").asString("")))
-                .filter(Matcher::matches)
-                .anyMatch(name -> Long.parseLong(name.group(1)) < System.currentTimeMillis());
-        String cause = "the request that resumed the saga has died or exceeded its timeout";
-        if (timedOut
-                && found.cluster().client().abort(id, cause, List.of(), ABORT_BUDGET)
-                        instanceof CommitReply.Aborted aborted) {
-            throw new GlobalTransactionAbortedException(id, aborted.reason(), cause, null);
+    private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {
+        SagaClient coordinators = found.cluster().client().sagas();
+        SagaClient.Reply latest = coordinators.findTurn(id);
+        if (latest.isUnsupported()) {
+            return tryMarker(id, found, timeout);
         }
+        if (!isAccepted(id, latest) || !latest.body().path("state").asString("").equals(SagaView.SUSPENDED)) {
+            return Optional.empty();
+        }
+        ResumeRequest turn = request(latest.body().path("turn").asInt(0) + 1, timeout);
+        SagaClient.Reply reply = coordinators.resume(id, turn);
+        if (reply.isUnsupported()) {
+            return tryMarker(id, found, timeout);
+        }
+        if (reply.isUncertain()) {
+            // Frees the saga whether the resume has arrived, is late or is lost.
+            coordinators.suspend(id, new SuspendRequest(turn.turn(), turn.claim(), null));
+        }
+        return isAccepted(id, reply)
+                ? Optional.of(
+                        claimOf(found.cluster(), reply.body(), Markers.prefixOfTurn(reply.body(), turn.turn()), turn))
+                : Optional.empty();
+    }
+
+    private Optional<Claim> tryMarker(TransactionId id, Found found, Duration timeout) {
+        return markers(found.cluster(), id)
+                .tryClaim(found.view(), timeout)
+                .map(prefix -> claimOf(found.cluster(), found.view(), prefix, null));
+    }
+
+    /** Returns false if another request or a decision came first, and throws after any other failure. */
+    static boolean isAccepted(TransactionId id, SagaClient.Reply reply) {
+        if (!reply.isOk() && !reply.isConflict()) {
+            throw notResumed(id, State.UNAVAILABLE, reply.detail());
+        }
+        return reply.isOk();
+    }
+
+    private Claim claimOf(Cluster cluster, JsonValue view, BranchId prefix, @Nullable ResumeRequest turn) {
+        return new Claim(
+                clusters.hasMultiple() ? cluster.asOwner(true) : clusters.defaultOwner(),
+                Instant.parse(view.path("deadline").asString("")),
+                prefix,
+                earlierBranches(view),
+                turn);
+    }
+
+    /** A resume of turn 0 never starts a turn, but like any resume it aborts a saga whose request has exceeded its timeout. */
+    private void abortIfTimedOut(TransactionId id, Found found) {
+        SagaClient.Reply reply = found.cluster().client().sagas().resume(id, request(0, Duration.ZERO));
+        Optional<String> reason = reply.isUnsupported()
+                ? markers(found.cluster(), id).abortIfTimedOut(found.view())
+                : reasonOf(reply.body());
+        if (reason.isPresent()) {
+            throw new GlobalTransactionAbortedException(id, reason.get(), DIED, null);
+        }
+    }
+
+    private static ResumeRequest request(int turn, Duration timeout) {
+        return new ResumeRequest(
+                turn, UUID.randomUUID().toString(), Duration.ofMillis(Math.max(1, timeout.toMillis())));
+    }
+
+    private static Optional<String> reasonOf(JsonValue body) {
+        return Optional.of(body.path("reason").asString("")).filter(reason -> !reason.isEmpty());
+    }
+
+    private Markers markers(Cluster cluster, TransactionId id) {
+        return new Markers(cluster.client(), participant, id);
     }
 
     /** A failed call leaves a step without a vote, or a guard whose branch is not enlisted. */
@@ -142,16 +193,6 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         }
         listed.forEach(id -> others.remove(LockGuards.idOf(new BranchId(id))));
         return new EarlierBranches(listed, !others.isEmpty());
-    }
-
-    /** The random instance name distinguishes a repetition of this request from another request's claim. */
-    private boolean tryClaim(TransactionId id, Cluster cluster, long number, Duration timeout) {
-        String name = Instant.now().plus(timeout).toEpochMilli() + ":" + UUID.randomUUID();
-        SagaClient.Reply reply = cluster.client().sagas().enlist(id, marker(RESUMED + number, name));
-        if (!reply.isOk() && !reply.isConflict()) {
-            throw notResumed(id, State.UNAVAILABLE, reply.detail());
-        }
-        return reply.isOk();
     }
 
     private Found findActive(TransactionId id) {
@@ -188,17 +229,6 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         if (view.hasNonNull("decision")) {
             throw notResumed(id, State.COMMITTED, "it has already committed");
         }
-    }
-
-    private BranchRequest marker(String id, @Nullable String instance) {
-        return new BranchRequest(id, participant.value(), Vote.READ_ONLY.wireName(), null, instance);
-    }
-
-    private static long count(JsonValue view, String prefix) {
-        return view.path("branches")
-                .valueStream()
-                .filter(branch -> branch.path("branch").asString("").startsWith(prefix))
-                .count();
     }
 
     private static SagaNotSuspendedException notResumed(TransactionId id, State state, String cause) {

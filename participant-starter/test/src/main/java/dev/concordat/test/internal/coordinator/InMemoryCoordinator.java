@@ -34,7 +34,9 @@ public final class InMemoryCoordinator implements AutoCloseable {
         Router router = new Router();
         new TransactionRoutes(transactions, faults).addTo(router);
         new ParticipantRoutes(leases, orders, transactions).addTo(router);
-        new Locks(transactions).addTo(router);
+        Locks locks = new Locks(transactions);
+        locks.addTo(router);
+        new Turns(transactions, locks).addTo(router);
         new Cuts(leases, orders, transactions, faults).addTo(router);
         server = serve(router, threads);
     }

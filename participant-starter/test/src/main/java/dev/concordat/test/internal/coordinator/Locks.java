@@ -8,6 +8,7 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.TransactionLocksView;
 import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.CompletionLock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -120,6 +121,12 @@ final class Locks {
             throw Problem.conflict("lock-held", "Another holder has the lock '" + name + "'.");
         }
         locks.remove(name);
+    }
+
+    synchronized void releaseCompletionLock(TransactionId saga) {
+        locks.values()
+                .removeIf(lock -> lock.name().startsWith(CompletionLock.PREFIX)
+                        && saga.value().equals(lock.transaction()));
     }
 
     private synchronized Optional<LockView> held(String name) {

@@ -195,7 +195,7 @@ public final class Transactions {
         return transaction.view();
     }
 
-    private static List<Branch> branches(@Nullable List<BranchRequest> listed) {
+    static List<Branch> branches(@Nullable List<BranchRequest> listed) {
         return listed == null ? List.of() : listed.stream().map(Branch::new).toList();
     }
 }
