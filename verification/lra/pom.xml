@@ -137,6 +137,7 @@
             <configuration>
               <runOrder>alphabetical</runOrder>
               <systemPropertyVariables>
+                <build.start>${maven.build.timestamp}</build.start>
                 <lra.nodes>3</lra.nodes>
               </systemPropertyVariables>
             </configuration>
