@@ -122,7 +122,7 @@ class ArchitectureTest {
                             "deadline",
                             "history",
                             "log.raft")),
-            Map.entry("health", List.of("config", "log.raft", "observability", "runtime")),
+            Map.entry("health", List.of("lra", "config", "log.raft", "observability", "runtime")),
             Map.entry("tls", List.of("config")),
             Map.entry(
                     "transaction",

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.cluster.ClusterName;
+import dev.concordat.coordinator.health.HeapMonitor;
 import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.history.HistoryQueue;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.CommitGate;
@@ -48,8 +50,8 @@ class LogConfiguration {
     }
 
     @Bean
-    NodeVitals nodeVitals() {
-        return new NodeVitals();
+    NodeVitals nodeVitals(ObjectProvider<HeapMonitor.HeapProbe> heap) {
+        return new NodeVitals(heap.getIfAvailable(OldGeneration::new));
     }
 
     @Bean(destroyMethod = "close")

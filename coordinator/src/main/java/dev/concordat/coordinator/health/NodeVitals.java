@@ -12,12 +12,26 @@ public final class NodeVitals {
      */
     public static final String MIN_FREE_PROPERTY = "concordat.disk.min-free";
 
+    private final HeapMonitor.HeapProbe heapProbe;
     private volatile @Nullable Disk disk;
     private volatile @Nullable Heap heap;
     private volatile @Nullable String stuckReason;
     private volatile long applyLag;
     private volatile boolean leaderConfirmed = true;
     private volatile boolean commitStalled;
+
+    /** Creates the vitals of a node that uses the heap of this process. */
+    public NodeVitals() {
+        this(new OldGeneration());
+    }
+
+    public NodeVitals(HeapMonitor.HeapProbe heapProbe) {
+        this.heapProbe = heapProbe;
+    }
+
+    public HeapMonitor.HeapProbe heapProbe() {
+        return heapProbe;
+    }
 
     /**
      * The free space on the disk of the data directory.
@@ -39,6 +53,11 @@ public final class NodeVitals {
      * @param low whether free space is so low that new work is rejected
      */
     public record Heap(long freeBytes, long thresholdBytes, boolean low) {
+
+        /** Whether even requests that finish work are rejected if they store more. */
+        public boolean isReserveHalfUsed() {
+            return low && freeBytes < thresholdBytes / 2;
+        }
 
         /** Describes the shortage and its remedy for an operator. */
         public String explanation() {

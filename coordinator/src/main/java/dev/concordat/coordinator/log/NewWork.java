@@ -1,9 +1,14 @@
 package dev.concordat.coordinator.log;
 
+import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Document;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
 import java.util.List;
 
 /**
@@ -32,6 +37,60 @@ public final class NewWork {
         boolean commitsKnownTransaction =
                 command instanceof Command.DecideCommit commit && state.table().find(commit.id()) != null;
         return startsWork(command) && !commitsKnownTransaction;
+    }
+
+    /**
+     * Whether the command may store more than a fixed amount for what the state already holds. One that is not new work may use half
+     * of the memory reserve, because it helps to finish other work.
+     */
+    public static boolean growsState(Command command, CoordinatorState state) {
+        return switch (command) {
+            case Command.DecideCommit commit -> addsBranches(state, commit.id(), commit.branches());
+            case Command.DecideAbort abort -> addsBranches(state, abort.id(), abort.branches());
+            case Command.Suspend suspend -> addsBranches(state, suspend.id(), suspend.branches());
+            case Command.InquireExpired inquiry -> state.table().find(inquiry.id()) == null;
+            case Command.Register registration -> !isRenewal(registration, state) && !isAwaited(registration, state);
+            // Only the writer of a document can tell progress from growth, and so checks the memory itself.
+            case Command.WriteDocument _, Command.Begin _, Command.Enlist _, Command.Resume _, Command.Locking _ ->
+                startsWork(command);
+            case Command.AbortIfExpired _,
+                    Command.Acknowledge _,
+                    Command.ReportHazard _,
+                    Command.ReportFailure _,
+                    Command.Retry _,
+                    Command.Resolve _,
+                    Command.Deregister _,
+                    Command.ReportReach _,
+                    Command.AdoptPolicy _,
+                    Command.AnnounceNode _,
+                    Command.ForgetNode _,
+                    Command.RaiseLevel _,
+                    Command.RecordAction _,
+                    Command.AdvanceTime _ -> false;
+        };
+    }
+
+    private static boolean addsBranches(CoordinatorState state, TransactionId id, List<BranchSpec> branches) {
+        GlobalTransaction known = state.table().find(id);
+        return known == null
+                || branches.stream().anyMatch(branch -> known.branches().find(branch.branch()) == null);
+    }
+
+    private static boolean isRenewal(Command.Register registration, CoordinatorState state) {
+        Instance known = state.directory().find(registration.participant(), registration.instance());
+        return known != null
+                && known.databases().size() >= registration.databases().size();
+    }
+
+    /** Whether a transaction can finish only once an instance of this participant has registered. */
+    private static boolean isAwaited(Command.Register registration, CoordinatorState state) {
+        ParticipantName participant = registration.participant();
+        return state.directory().of(participant).stream().noneMatch(other -> other.isUp(state.now()))
+                && state.table().unfinished().stream()
+                        .map(state.table()::find)
+                        .anyMatch(transaction -> transaction != null
+                                && transaction.branches().anyMatch(branch -> branch.participant()
+                                        .equals(participant)));
     }
 
     public static boolean startsWork(List<Command> commands) {

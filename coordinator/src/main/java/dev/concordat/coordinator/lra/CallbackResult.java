@@ -31,19 +31,20 @@ record CallbackResult(Kind kind, String detail, @Nullable String statusUrl) {
         // Helidon sends 202 for a method that returns ParticipantStatus.Completed.
         int correctedCode = code == 202 && status.equals("Completed") ? 200 : code;
         return switch (callback.relation()) {
-            case COMPLETE, COMPENSATE -> ofCall(closing ? correctedCode : code, status);
+            case COMPLETE, COMPENSATE -> ofCall(closing ? correctedCode : code, status, closing);
             case STATUS -> ofStatus(correctedCode, status, closing);
             case FORGET, AFTER, LEAVE -> isSuccess(code) ? Kind.DONE : Kind.UNFINISHED;
         };
     }
 
-    private static Kind ofCall(int code, String status) {
+    private static Kind ofCall(int code, String status, boolean closing) {
         Kind byCode = isSuccess(code) ? Kind.DONE : Kind.UNFINISHED;
         return switch (status) {
             // The specification prescribes 409. Participants written for Narayana also use 200 and 500.
             case "FailedToComplete", "FailedToCompensate" ->
                 code == 409 || code == 200 || code == 500 ? Kind.FAILED : Kind.UNFINISHED;
-            case "Completed", "Compensated" -> code == 409 ? Kind.FAILED : byCode;
+            case "Completed", "Compensated" ->
+                code == 409 || (code == 200 && status.equals("Completed") != closing) ? Kind.FAILED : byCode;
             case "Active", "Completing", "Compensating" -> Kind.UNFINISHED;
             default -> byCode;
         };

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.lra;
 import dev.concordat.coordinator.dispatch.BackOff;
 import dev.concordat.coordinator.dispatch.DispatchSettings;
 import dev.concordat.coordinator.dispatch.http.GatewaySettings;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.LogAccess;
@@ -20,8 +21,8 @@ import org.springframework.context.annotation.Configuration;
 class LraConfiguration {
 
     @Bean
-    LraStore lraStore(LogAccess log, InstantSource clock) {
-        return new LraStore(log, clock);
+    LraStore lraStore(LogAccess log, InstantSource clock, NodeVitals vitals) {
+        return new LraStore(log, clock, vitals);
     }
 
     @Bean

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.lra;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.runtime.DocumentStore;
 import dev.concordat.coordinator.runtime.IndeterminateException;
+import dev.concordat.coordinator.runtime.InsufficientSpaceException;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -31,18 +33,21 @@ final class LraStore {
     private final LogAccess log;
     private final DocumentStore documents;
     private final InstantSource clock;
+    private final NodeVitals vitals;
 
     /** Avoids conflicts between this node's own writes. Correctness rests on the compare-and-set alone. */
     private final List<ReentrantLock> locks =
             Stream.generate(() -> new ReentrantLock(true)).limit(LOCK_STRIPES).toList();
 
-    LraStore(LogAccess log, InstantSource clock) {
+    LraStore(LogAccess log, InstantSource clock, NodeVitals vitals) {
         this.log = log;
         this.documents = new DocumentStore(log, "An LRA");
         this.clock = clock;
+        this.vitals = vitals;
     }
 
     LraTree create(String baseUrl, Lra root) {
+        requireMemory();
         LraTree tree = new LraTree(baseUrl, restoreMark(log.read()), List.of(root), List.of());
         return documents.write(root.id(), Document.ABSENT, new LogTime(root.deadline()), encode(tree))
                 ? tree
@@ -59,6 +64,7 @@ final class LraStore {
      *
      * @param change must be idempotent: it is repeated after a concurrent write, even if it has taken effect
      * @throws LraException if the tree is unknown, or the change rejects the request
+     * @throws InsufficientSpaceException if the change stores more while memory is low
      */
     LraTree update(String id, UnaryOperator<LraTree> change) {
         String key = LraIds.topLevelOf(id);
@@ -87,6 +93,9 @@ final class LraStore {
         // An expiry is written on its own, so that no rejection rests on a state that is not in the log.
         boolean upToDate = current.equals(stored);
         LraTree next = LraRules.settle(upToDate ? change.apply(current) : current, now);
+        if (next.holdsMoreThan(stored)) {
+            requireMemory();
+        }
         boolean written = next.equals(stored)
                 || documents.write(
                         key,
@@ -94,6 +103,13 @@ final class LraStore {
                         new LogTime(LraRules.dueAt(next, state.policy().outcomeRetention())),
                         encode(next));
         return written && upToDate ? next : null;
+    }
+
+    private void requireMemory() {
+        NodeVitals.Heap heap = vitals.heap();
+        if (heap != null && heap.low()) {
+            throw new InsufficientSpaceException(heap.explanation());
+        }
     }
 
     /** Deletes a finished tree after its retention, and returns whether it is gone. */

@@ -81,6 +81,20 @@ record LraTree(String baseUrl, long restoreMark, List<Lra> lras, List<Participan
         return participants.stream().mapToInt(Participant::textLength).sum();
     }
 
+    /** Whether requests have added to the tree. Statuses and the progress of callbacks do not count, so that it can always finish. */
+    boolean holdsMoreThan(LraTree before) {
+        return lras.size() > before.lras.size()
+                || participants.size() > before.participants.size()
+                || requestedText() > before.requestedText();
+    }
+
+    private int requestedText() {
+        return participants.stream()
+                .mapToInt(participant ->
+                        participant.links().length() + participant.data().length())
+                .sum();
+    }
+
     /** Returns the id as clients know it. Narayana's client reads a nested LRA's parent from the query. */
     String url(String id) {
         String parent = lra(id).parent();

@@ -10,6 +10,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -258,22 +258,26 @@ public final class GroupCommit implements Proposer {
     }
 
     /**
-     * Rejects the new work in a batch, and appends the commands that finish existing work again without it. The failure
-     * does not indicate whether memory or disk space is low, so memory is assumed first if any command would use some.
-     * Each retried batch is smaller than the previous one.
+     * Rejects the new work in a batch, and appends the other commands again. The failure does not indicate what is low, so commands
+     * with different needs are appended separately. Each retried batch is smaller than the previous one.
      */
     private void refuseNewWork(List<QueuedCommand> batch, Throwable failure) {
         CoordinatorState state = log.applied();
-        Predicate<QueuedCommand> usesMemory = queued -> NewWork.takesMemory(queued.command(), state);
-        Predicate<QueuedCommand> isNew =
-                batch.stream().anyMatch(usesMemory) ? usesMemory : queued -> NewWork.startsWork(queued.command());
-        Map<Boolean, List<QueuedCommand>> byKind = batch.stream().collect(Collectors.partitioningBy(isNew));
-        complete(Objects.requireNonNull(byKind.get(true)), null, failure);
-        List<QueuedCommand> remaining = Objects.requireNonNull(byKind.get(false));
-        if (!remaining.isEmpty() && remaining.size() < batch.size()) {
-            append(remaining, false);
-        } else {
-            complete(remaining, null, failure);
+        Map<Boolean, List<QueuedCommand>> byMemory = batch.stream()
+                .collect(Collectors.partitioningBy(queued -> NewWork.takesMemory(queued.command(), state)));
+        complete(Objects.requireNonNull(byMemory.get(true)), null, failure);
+        Map<List<Boolean>, List<QueuedCommand>> byNeeds = Objects.requireNonNull(byMemory.get(false)).stream()
+                .collect(Collectors.groupingBy(
+                        queued -> List.of(
+                                NewWork.startsWork(queued.command()), NewWork.growsState(queued.command(), state)),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        for (List<QueuedCommand> part : byNeeds.values()) {
+            if (part.size() < batch.size()) {
+                append(part, false);
+            } else {
+                complete(part, null, failure);
+            }
         }
     }
 

@@ -73,7 +73,7 @@ public final class TransactionAdmission {
 
     private NodeVitals.@Nullable Heap heapIfReserveIsHalfUsed() {
         NodeVitals.@Nullable Heap heap = vitals.heap();
-        return heap != null && heap.low() && heap.freeBytes() < heap.thresholdBytes() / 2 ? heap : null;
+        return heap != null && heap.isReserveHalfUsed() ? heap : null;
     }
 
     private void admit(TransactionId id, CoordinatorState localState, NodeVitals.@Nullable Heap lowHeap) {

@@ -74,7 +74,7 @@ public record Branches(List<Branch> all) {
         return new Branches(changed);
     }
 
-    boolean anyMatch(Predicate<Branch> condition) {
+    public boolean anyMatch(Predicate<Branch> condition) {
         for (Branch branch : all) {
             if (condition.test(branch)) {
                 return true;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.dispatch.BackOff;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FakeLog;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.transaction.ClusterNode;
@@ -36,7 +37,8 @@ class LraFaultsTest {
     private final List<String> compensated = new ArrayList<>();
     private final Queue<Runnable> beforeAppend = new ArrayDeque<>();
     private final Queue<Runnable> afterAppend = new ArrayDeque<>();
-    private final LraStore store = new LraStore(new LogAccess(log, this::append, Duration.ofMinutes(1)), clock);
+    private final LraStore store =
+            new LraStore(new LogAccess(log, this::append, Duration.ofMinutes(1)), clock, new NodeVitals());
 
     private static final class LeaderDied extends RuntimeException {}
 

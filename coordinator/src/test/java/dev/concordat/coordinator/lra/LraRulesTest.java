@@ -135,6 +135,8 @@ class LraRulesTest {
         "COMPENSATE, 404, '', UNFINISHED",
         "COMPENSATE, 409, '', UNFINISHED",
         "COMPENSATE, 409, Completed, FAILED",
+        "COMPENSATE, 200, Completed, FAILED",
+        "COMPENSATE, 200, Compensated, DONE",
         "COMPENSATE, 200, FailedToCompensate, FAILED",
         "COMPENSATE, 200, Compensating, UNFINISHED",
         "STATUS, 200, Active, NOT_RECEIVED",
@@ -156,6 +158,7 @@ class LraRulesTest {
     @ParameterizedTest
     @CsvSource({
         "COMPLETE, 202, Completed, DONE",
+        "COMPLETE, 200, Compensated, FAILED",
         "STATUS, 202, Completed, DONE",
         "STATUS, 202, Completing, UNFINISHED",
         "STATUS, 409, FailedToComplete, FAILED"

@@ -141,6 +141,10 @@ final class RunningNode implements AutoCloseable {
         return actions;
     }
 
+    <T> T bean(String name, Class<T> type) {
+        return context.getBean(name, type);
+    }
+
     AdmissionLimiter admissionLimiter() {
         return context.getBean(AdmissionLimiter.class);
     }

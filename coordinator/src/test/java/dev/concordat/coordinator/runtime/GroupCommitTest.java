@@ -274,7 +274,7 @@ class GroupCommitTest {
 
         log.finishAll();
 
-        assertThat(log.groupSizes()).endsWith(3, 2, 1);
+        assertThat(log.groupSizes()).endsWith(3, 1, 1);
         assertThat(finishing).isCompletedWithValue(new Reply.NoResult());
         assertThatThrownBy(ending::join).hasCauseInstanceOf(InsufficientSpaceException.class);
         assertThatThrownBy(beginning::join).hasCauseInstanceOf(InsufficientSpaceException.class);

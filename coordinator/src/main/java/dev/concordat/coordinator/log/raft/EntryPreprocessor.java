@@ -7,6 +7,7 @@ import dev.concordat.coordinator.log.NewWork;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.log.UnreadableLogException;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.InstantSource;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -84,9 +85,10 @@ final class EntryPreprocessor {
     }
 
     private boolean needsFreeSpace(Command command) {
-        return vitals.isDiskLow()
-                ? NewWork.startsWork(command)
-                : NewWork.takesMemory(command, replica.applied().state());
+        CoordinatorState state = replica.applied().state();
+        NodeVitals.Heap heap = vitals.heap();
+        return (vitals.isDiskLow() ? NewWork.startsWork(command) : NewWork.takesMemory(command, state))
+                || (heap != null && heap.isReserveHalfUsed() && NewWork.growsState(command, state));
     }
 
     private static boolean isTransactional(Command command) {

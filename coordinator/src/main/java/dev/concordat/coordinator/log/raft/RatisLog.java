@@ -3,7 +3,6 @@ package dev.concordat.coordinator.log.raft;
 import dev.concordat.coordinator.health.DiskMonitor;
 import dev.concordat.coordinator.health.HeapMonitor;
 import dev.concordat.coordinator.health.NodeVitals;
-import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.CommitGate;
 import dev.concordat.coordinator.log.Halt;
@@ -102,7 +101,7 @@ public final class RatisLog implements ReplicatedLog {
         this.status = new LogStatusReader(division, options.clock(), membershipCheck);
         this.ratisMembership = new RatisMembership(division, transport, options.self());
         DiskMonitor disk = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watchdogContext.probe(), vitals);
-        HeapMonitor heap = new HeapMonitor(new OldGeneration(), vitals);
+        HeapMonitor heap = new HeapMonitor(vitals.heapProbe(), vitals);
         this.watchdog = new Watchdog(
                 division,
                 replica::appliedCommands,

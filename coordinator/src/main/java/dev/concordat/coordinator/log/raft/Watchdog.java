@@ -100,7 +100,9 @@ final class Watchdog implements AutoCloseable {
      */
     private void checkHeap() throws InterruptedException {
         heap.check();
-        Thread.sleep(INTERVAL);
+        NodeVitals.Heap measured = vitals.heap();
+        // Requests that finish work could use up a small heap's reserve within a second.
+        Thread.sleep(measured != null && measured.low() ? INTERVAL.dividedBy(20) : INTERVAL);
     }
 
     private void checkDisk() {
