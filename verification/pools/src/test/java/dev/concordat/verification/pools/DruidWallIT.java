@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alibaba.druid.pool.DruidDataSource;
+import com.alibaba.druid.wall.WallFilter;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
 import dev.concordat.participant.lock.FencingTokens;
@@ -28,8 +30,10 @@ class DruidWallIT {
         Database database = RunningService.createDatabase(server);
         try (DruidDataSource pool = (DruidDataSource) Pool.DRUID.create(database, 4, true)) {
             pool.setFilters("stat,wall");
-            try (RunningService service =
-                    RunningService.start(proxy.wrap(pool), "concordat.participant.snapshots=true")) {
+            try (RunningService service = RunningService.start(
+                    proxy.wrap(pool),
+                    "concordat.participant.snapshots=true",
+                    "concordat.participant.lock-timeout=1s")) {
                 Supplier<Integer> deposit =
                         () -> service.jdbc().update("update account set balance = balance + ? where id = 1", 1);
                 List<GlobalTransactionOptions> kinds = List.of(
@@ -39,6 +43,9 @@ class DruidWallIT {
                         DEFAULTS.withIdempotencyKey("key"));
                 kinds.forEach(options -> service.inBranch(options, deposit));
                 assertThat(service.inConsistentRead(service::balance)).isEqualTo(kinds.size());
+
+                assertExplainsALockWait(service, deposit);
+                assertThat(pool.unwrap(WallFilter.class).getViolationCount()).isZero();
 
                 String injected = "select balance from account where id = 2 or 1 = 1 -- comment";
                 for (Supplier<?> query :
@@ -52,6 +59,18 @@ class DruidWallIT {
                 assertRollsBackTheStartersWrites(service);
             }
         }
+    }
+
+    /** The second branch waits for the first, which the starter finds by inspecting the server. */
+    private static void assertExplainsALockWait(RunningService service, Supplier<Integer> deposit) {
+        TransactionTemplate local = service.context().getBean(TransactionTemplate.class);
+        assertThatThrownBy(() -> service.context()
+                        .getBean(GlobalTransactionTemplate.class)
+                        .execute(DEFAULTS, transaction -> {
+                            local.execute(status -> deposit.get());
+                            return local.execute(status -> deposit.get());
+                        }))
+                .hasStackTraceContaining("1 of the same transaction");
     }
 
     /** Druid sees no statement in this transaction, and would skip its rollback. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.MySqlServer;
 import java.sql.Connection;
@@ -20,14 +21,18 @@ import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that a service fails to start if its branches could not work, and only then. */
+@ExtendWith(OutputCaptureExtension.class)
 class StartupTrialIT {
 
     @ParameterizedTest
@@ -59,6 +64,18 @@ class StartupTrialIT {
         assertThatThrownBy(() -> RunningService.start(plain(database)).close())
                 .hasStackTraceContaining("a trial could not prepare a branch")
                 .hasStackTraceContaining("concordat_fence");
+    }
+
+    @Test
+    void transactionThatThePoolLeavesOpenNeitherFailsTheTrialNorIsLogged(CapturedOutput output) {
+        try (HikariDataSource pool =
+                (HikariDataSource) Pool.HIKARI.create(RunningService.createDatabase(Server.MARIADB), 1, false)) {
+            pool.setConnectionInitSql("select * from account");
+            try (RunningService service = RunningService.start(pool)) {
+                assertThat(service.deposit()).isOne();
+            }
+        }
+        assertThat(output).doesNotContain("XAER", "Could not verify");
     }
 
     @Test

@@ -106,6 +106,8 @@ final class BranchTrial implements OpenBranch.VoteContext {
             store.probePhaseTwo(gid);
             step = "prepare a branch";
             borrowed.setAutoCommit(false);
+            // The pool's test query or initialization SQL may have left a transaction open.
+            connection.commit();
             prepare(
                     dialect,
                     connection,

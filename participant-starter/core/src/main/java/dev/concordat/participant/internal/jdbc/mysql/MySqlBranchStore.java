@@ -96,6 +96,19 @@ final class MySqlBranchStore implements BranchStore {
         return new WriteResult(finish("xa rollback ", Gid.parse(owner, gid).orElseThrow()), false);
     }
 
+    /** MariaDB's driver logs a warning for each error, so there the server handles the expected one. */
+    @Override
+    public void probePhaseTwo(Gid gid) {
+        if (!database.isMariaDb()) {
+            BranchStore.super.probePhaseTwo(gid);
+            return;
+        }
+        String xid = Xid.of(gid, database.schema()).sql();
+        String sql = "begin not atomic declare continue handler for " + MySqlErrors.XA_UNKNOWN
+                + " begin end; xa commit " + xid + "; xa rollback " + xid + "; end";
+        database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
+    }
+
     private PhaseTwoPlan.Effect finish(String command, Gid gid) {
         try {
             String sql = command + Xid.of(gid, database.schema()).sql();
