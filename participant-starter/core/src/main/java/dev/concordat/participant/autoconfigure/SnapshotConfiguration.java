@@ -7,6 +7,8 @@ import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcSnapshotSource;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.orm.EclipseLinkCacheGuard;
+import dev.concordat.participant.internal.orm.MyBatisCacheBypass;
 import dev.concordat.participant.internal.properties.SnapshotProperties;
 import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import dev.concordat.protocol.CutRequest;
@@ -15,6 +17,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -59,6 +62,29 @@ class SnapshotConfiguration {
         return () -> beans.getBeansOfType(CacheAspectSupport.class, false, false)
                 .values()
                 .forEach(SnapshotCacheOperations::install);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.apache.ibatis.session.SqlSessionFactory")
+    static class MyBatisConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        static MyBatisCacheBypass concordatMyBatisCacheBypass() {
+            return new MyBatisCacheBypass();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(
+            name = {"org.eclipse.persistence.jpa.JpaEntityManager", "org.springframework.orm.jpa.EntityManagerHolder"})
+    static class EclipseLinkConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        static EclipseLinkCacheGuard concordatEclipseLinkCacheGuard() {
+            return new EclipseLinkCacheGuard();
+        }
     }
 
     /** Binds the property, because {@code @ConditionalOnProperty} does not take {@code on} or {@code yes} for true. */

@@ -1,10 +1,14 @@
 package dev.concordat.verification.reads;
 
+import static dev.concordat.verification.reads.ReadingService.pool;
 import static dev.concordat.verification.site.SharedServers.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.verification.site.SharedServers;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.MySqlServer;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -157,5 +161,48 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
                 "create table log_new (n int)");
 
         assertChangeFailsTheRead("select * from log", "alter table log exchange partition p0 with table log_new");
+    }
+
+    /** The copy has the primary's id and accepts writes. Its channel is stopped, so that it lags. */
+    @Test
+    void replicaWithoutReadOnlyFailsTheRead() throws Exception {
+        try (LocalMySql replica = LocalMySql.start()) {
+            Database copy = replica.createDatabase(database.name());
+            ReadingService.start(
+                            "copy",
+                            coordinator.url(),
+                            context -> context.registerBean("main", DataSource.class, () -> pool(copy)))
+                    .close();
+            execute(
+                    copy,
+                    "create table wallet as select 1 as balance",
+                    "update concordat_identity set id = '"
+                            + SharedServers.query(database, "select id from concordat_identity")
+                                    .get(0) + "'");
+            try (ReadingService both = ReadingService.start("both", coordinator.url(), context -> {
+                context.registerBean("replica", DataSource.class, () -> pool(copy));
+                context.registerBean("main", DataSource.class, () -> pool(database), bean -> bean.setPrimary(true));
+            })) {
+                assertThatThrownBy(() -> both.read(() -> balance(both.jdbc("replica"))))
+                        .isInstanceOf(BranchRefusedException.class)
+                        .hasMessageContaining("two servers");
+
+                replica.execute("set global gtid_slave_pos = '0-7-1'");
+                assertThat(both.read(() -> balance(both.jdbc("main")))).isEqualTo(100);
+                assertThatThrownBy(() -> both.read(() -> balance(both.jdbc("replica"))))
+                        .hasMessageContaining("replica");
+            }
+            replica.execute(
+                    "set global gtid_slave_pos = ''",
+                    "change master to master_host = '127.0.0.1', master_port = " + server.port(),
+                    "grant replica monitor on *.* to " + copy.user());
+            try (ReadingService alone = ReadingService.start(
+                    "alone",
+                    coordinator.url(),
+                    context -> context.registerBean("replica", DataSource.class, () -> pool(copy)))) {
+                assertThatThrownBy(() -> alone.read(() -> balance(alone.jdbc("replica"))))
+                        .hasMessageContaining("replication channel");
+            }
+        }
     }
 }

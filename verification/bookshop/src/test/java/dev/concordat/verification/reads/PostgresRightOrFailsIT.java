@@ -108,7 +108,7 @@ class PostgresRightOrFailsIT extends RightOrFailsCases {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = true)
+    @ValueSource(booleans = {true, false})
     void truncatedTableFailsTheReadAlthoughItsLockIsGone(boolean byError) {
         assertThatThrownBy(() -> service.read(() -> {
                     execute(database, "truncate secret");

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.Prepare;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.verification.support.Database;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -138,6 +141,52 @@ abstract class RightOrFailsCases {
     void readOnlyTargetThatIsNoBeanFailsTheRead() {
         assertThatThrownBy(() -> service.read(() -> inTransaction(service.dataSource("lazy"), true)))
                 .hasMessageContaining("the read-only target of the DataSource 'lazy'");
+    }
+
+    @Test
+    void poolThatMayOnlyReadServesTheSnapshotAndReadsInTransactions() throws Exception {
+        Database owner = createWallet();
+        Database reader = createReader(owner, false);
+        try (ReadingService split = ReadingService.start("split", coordinator.url(), context -> {
+            context.registerBean("reader", DataSource.class, () -> pool(reader));
+            context.registerBean("writer", DataSource.class, () -> pool(owner), bean -> bean.setPrimary(true));
+        })) {
+            assertThat(split.read(() -> {
+                        execute(owner, "update wallet set balance = 7");
+                        return List.of(
+                                balance(split.jdbc("reader")),
+                                inTransaction(split.dataSource("reader"), true),
+                                balance(split.jdbc("writer")));
+                    }))
+                    .containsOnly(100L);
+            assertThatThrownBy(() -> split.read(() -> split.jdbc("reader").queryForList("select * from secret")))
+                    .isInstanceOf(DataAccessException.class)
+                    .rootCause()
+                    .hasMessageContaining("denied");
+            for (Prepare prepare : List.of(Prepare.ON_RETURN, Prepare.ON_REQUEST)) {
+                long sum = split.template()
+                        .execute(
+                                GlobalTransactionOptions.DEFAULTS.withPrepare(prepare),
+                                transaction -> inTransaction(split.dataSource("reader"), true)
+                                        + inTransaction(split.dataSource("reader"), false));
+                assertThat(sum).isEqualTo(14);
+            }
+        }
+    }
+
+    @Test
+    void serviceWhoseOnlyPoolMayOnlyReadServesTheSnapshot() throws Exception {
+        Database reader = createReader(database, true);
+        try (ReadingService reports = ReadingService.start(
+                "reports",
+                coordinator.url(),
+                context -> context.registerBean("reader", DataSource.class, () -> pool(reader)))) {
+            assertThat(reports.read(() -> {
+                        setBalance(7);
+                        return balance(reports.jdbc("reader"));
+                    }))
+                    .isEqualTo(100);
+        }
     }
 
     @Test

@@ -37,6 +37,10 @@ class LinkageTest {
                         "DruidPool",
                         "TomcatPool",
                         "FilterBypass$Druid",
+                        "MyBatisCacheBypass",
+                        "MyBatisCacheBypass$Installer",
+                        "MyBatisCacheBypass$SessionCache",
+                        "MyBatisCacheBypass$SharedCaches",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

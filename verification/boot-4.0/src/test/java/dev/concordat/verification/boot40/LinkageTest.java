@@ -27,6 +27,10 @@ class LinkageTest {
                         "DruidPool",
                         "TomcatPool",
                         "FilterBypass$Druid",
+                        "MyBatisCacheBypass",
+                        "MyBatisCacheBypass$Installer",
+                        "MyBatisCacheBypass$SessionCache",
+                        "MyBatisCacheBypass$SharedCaches",
                         "StreamCapture",
                         "StreamBinder",
                         "OutboxAutoConfiguration$StreamConfiguration"))

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Takes cuts at the default cluster, while the gates of all other clusters are closed. Thread-safe. */
 public record Cuts(Clusters clusters) {
@@ -29,10 +30,14 @@ public record Cuts(Clusters clusters) {
             for (int attempt = 1; ; attempt++) {
                 List<String> brokenGates = new ArrayList<>();
                 CutView cut = takeBehindGates(request, brokenGates);
-                if (brokenGates.isEmpty()) {
+                Optional<String> copies = ServerCopies.findIn(cut.snapshots());
+                if (brokenGates.isEmpty() && copies.isEmpty()) {
                     return cut;
                 }
                 release(cut);
+                if (copies.isPresent()) {
+                    throw new SnapshotUnavailableException(copies.get(), null);
+                }
                 if (attempt == MAX_ATTEMPTS) {
                     throw new SnapshotUnavailableException(String.join("; ", brokenGates), null);
                 }

@@ -127,10 +127,11 @@ public final class BranchEnlistment {
         HeldTransactions held = location.database().resource().held();
         boolean readOnly = driver.isReadOnly(connection);
         boolean joinsHeld = mayHold(scope) && held.holds(scope.transaction());
-        SlotAllocator.Slot slot = readOnly || joinsHeld ? SlotAllocator.noSlot() : claimSlot(scope, location);
+        boolean cannotWrite = readOnly || location.mayOnlyRead();
+        SlotAllocator.Slot slot = cannotWrite || joinsHeld ? SlotAllocator.noSlot() : claimSlot(scope, location);
         try {
             // A read-only transaction with no earlier held work to read does not need to hold a connection.
-            if (joinsHeld || (mayHold(scope) && !readOnly)) {
+            if (joinsHeld || (mayHold(scope) && !cannotWrite)) {
                 return held.begin(
                         scope,
                         location.tag(),
@@ -138,7 +139,7 @@ public final class BranchEnlistment {
                         heldConnection -> newTransaction(scope, location, driver(heldConnection), false, slot));
             }
             return EarlyPrepareBranch.begin(
-                    scope, newTransaction(scope, location, driver, readOnly, slot), connection, callbacks.get());
+                    scope, newTransaction(scope, location, driver, cannotWrite, slot), connection, callbacks.get());
         } finally {
             slot.releaseIfUnassigned();
         }

@@ -140,6 +140,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
         if (transaction.branch() instanceof HeldWork work) {
             work.onRollback();
         }
+        transaction.snapshot().markLocksReleased();
         runSavepointOperation(() -> super.rollback(savepoint));
     }
 

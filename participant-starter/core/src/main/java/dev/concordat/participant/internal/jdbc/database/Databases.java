@@ -20,6 +20,7 @@ public final class Databases {
 
     private final ConnectionMetadataCache metadataCache;
     private final List<ParticipatingDatabase> all = new CopyOnWriteArrayList<>();
+    private final List<ParticipatingDatabase> readers = new CopyOnWriteArrayList<>();
     private final DatabaseTopology topology = new DatabaseTopology(all);
     private final Set<String> pendingSources = ConcurrentHashMap.newKeySet();
     private final DefaultResource resource = new DatabaseRouter(all, topology, () -> !pendingSources.isEmpty());
@@ -34,13 +35,15 @@ public final class Databases {
          *
          * @param tag suffix of the database's branch ids; null if there is no other database
          * @param metadata the connection's metadata
+         * @param mayOnlyRead whether the account has no phase two, because it cannot write
          */
         record Found(
-                ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata metadata) implements Location {
+                ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata metadata, boolean mayOnlyRead)
+                implements Location {
 
-            /** Whether the connection reached a standby other than the server of phase two: it must prepare nothing. */
+            /** Whether the connection may only read, or reached a standby other than the server of phase two: it must prepare nothing. */
             public boolean isReplica() {
-                return metadata.standby() && !database.connectsTo(metadata.database());
+                return mayOnlyRead || (metadata.standby() && !database.connectsTo(metadata.database()));
             }
         }
 
@@ -75,7 +78,14 @@ public final class Databases {
 
     /** Adds a participating database. */
     public void add(ParticipatingDatabase database) {
+        readers.remove(database);
         all.add(database);
+    }
+
+    /** Takes a database out of phase two, because its account may only read. */
+    public void markReadOnly(ParticipatingDatabase database) {
+        readers.add(database);
+        all.remove(database);
     }
 
     /** Removes a database whose branches are finished through another entry. */
@@ -117,6 +127,14 @@ public final class Databases {
     /** Finds the database that this connection has actually reached, regardless of its DataSource. */
     public Location locate(Connection connection) throws SQLException {
         ConnectionMetadata metadata = metadataCache.of(connection);
+        for (ParticipatingDatabase reader : readers) {
+            if (reader.sharesOriginWith(metadata.database())
+                    && reader.metadata()
+                            .filter(own -> own.role().equals(metadata.role()))
+                            .isPresent()) {
+                return new Location.Found(reader, null, metadata, true);
+            }
+        }
         ParticipatingDatabase database = findPhaseTwoDatabase(metadata);
         if (database == null) {
             database = reconnectAfterRestart(connection, metadata);
@@ -134,7 +152,7 @@ public final class Databases {
             return new Location.NotFound(explainNotFound(metadata));
         }
         return new Location.Found(
-                database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata);
+                database, hasMultipleDatabases() ? topology.tagOf(metadata.database()) : null, metadata, false);
     }
 
     /** A branch on a standby only reads, so it can belong to the primary. */

@@ -169,6 +169,7 @@ public final class DataSourceRegistry implements DisposableBean {
         if (verified) {
             warnIfStandby(entry);
             startup.verify(entry);
+            startup.confirmReaders();
         }
         return entries.contains(entry);
     }
@@ -185,6 +186,7 @@ public final class DataSourceRegistry implements DisposableBean {
             }
             startup.verify(entry);
         }
+        startup.confirmReaders();
         entries.all().forEach(this::warnIfStandby);
         LOG.info("DataSources in global transactions, dataSources={}, databases={}", description(), databases.all());
     }
@@ -236,6 +238,19 @@ public final class DataSourceRegistry implements DisposableBean {
         return entries.all().stream()
                 .filter(entry -> databases.participates(entry.database()))
                 .toList();
+    }
+
+    /** Returns {@link #entries}, and the members for databases that this service may only read. */
+    List<DatabaseEntry> readableEntries() {
+        List<DatabaseEntry> readable = new ArrayList<>(entries());
+        for (DatabaseEntry reader : entries.readers()) {
+            reader.database()
+                    .metadata()
+                    .filter(metadata -> entries().stream()
+                            .noneMatch(writer -> writer.database().sharesOriginWith(metadata.database())))
+                    .ifPresent(metadata -> readable.add(reader));
+        }
+        return readable;
     }
 
     Databases databases() {
@@ -305,6 +320,7 @@ public final class DataSourceRegistry implements DisposableBean {
 
     @Override
     public synchronized void destroy() {
+        entries.readers().forEach(entry -> entry.connections().close());
         entries.all().forEach(entry -> {
             entry.database().resource().held().close();
             entry.connections().close();

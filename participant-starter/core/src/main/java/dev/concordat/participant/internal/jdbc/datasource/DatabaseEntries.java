@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** The registered databases, each reached through one DataSource. Changes must be made by one thread at a time. */
@@ -13,6 +14,7 @@ final class DatabaseEntries {
 
     private final Databases databases;
     private final List<DatabaseEntry> entries = new CopyOnWriteArrayList<>();
+    private final List<DatabaseEntry> readers = new CopyOnWriteArrayList<>();
     private final Set<DatabaseEntry> pending = new LinkedHashSet<>();
 
     DatabaseEntries(Databases databases) {
@@ -29,7 +31,20 @@ final class DatabaseEntries {
         return pending;
     }
 
+    /** Returns the members whose account may only read, which are not among {@link #all}. */
+    List<DatabaseEntry> readers() {
+        return List.copyOf(readers);
+    }
+
+    void markReadOnly(DatabaseEntry entry) {
+        readers.add(entry);
+        entries.remove(entry);
+        pending.remove(entry);
+        databases.markReadOnly(entry.database());
+    }
+
     void add(DatabaseEntry entry) {
+        readers.remove(entry);
         entries.add(entry);
         databases.add(entry.database());
     }
@@ -41,7 +56,7 @@ final class DatabaseEntries {
     @SuppressWarnings("ReferenceEquality") // DataSources are compared by identity, regardless of their equals method.
     boolean isKnown(DataSource leaf) {
         DataSource pool = DataSourceChain.unwrapPool(leaf);
-        return entries.stream()
+        return Stream.concat(entries.stream(), readers.stream())
                 .anyMatch(
                         entry -> DataSourceChain.unwrapPool(entry.connections().applicationDataSource()) == pool);
     }

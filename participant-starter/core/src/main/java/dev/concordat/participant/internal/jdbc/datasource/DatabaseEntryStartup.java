@@ -9,8 +9,10 @@ import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,6 +32,9 @@ final class DatabaseEntryStartup {
 
     private final Map<DatabaseEntry, Login.Connector> untried = new HashMap<>();
     private final Map<String, String> failedTrials = new ConcurrentHashMap<>();
+
+    private final ReadOnlyAccounts accounts = new ReadOnlyAccounts();
+    private final Set<DatabaseEntry> classified = new HashSet<>();
 
     DatabaseEntryStartup(
             DatabaseEntries entries,
@@ -55,7 +60,7 @@ final class DatabaseEntryStartup {
                 entries.pending().add(entry);
                 return;
             }
-            if (entries.deduplicate(entry, metadata)) {
+            if (!markIfReadOnly(entry) && entries.deduplicate(entry, metadata)) {
                 requireListing(entry);
                 start.accept(entry.database(), entry.connections()::closeApplicationPool);
             }
@@ -74,7 +79,35 @@ final class DatabaseEntryStartup {
                         e.toString());
             }
         } catch (UnfitDatabaseException e) {
-            throw e.forDataSource(entry.source());
+            if (!markIfReadOnly(entry)) {
+                throw e.forDataSource(entry.source());
+            }
+        }
+    }
+
+    private boolean markIfReadOnly(DatabaseEntry entry) {
+        boolean readOnly = !classified.contains(entry) && accounts.mayOnlyRead(entry);
+        if (readOnly) {
+            entries.markReadOnly(entry);
+        }
+        return readOnly;
+    }
+
+    /** Decides about the accounts that seemed to be read-only. Migrations and the other DataSources must have been set up. */
+    void confirmReaders() {
+        for (DatabaseEntry entry : entries.readers()) {
+            if (!classified.add(entry)) {
+                continue;
+            }
+            if (accounts.isConfirmed(entry)) {
+                LOG.info(
+                        "The account of a DataSource may only read, so it prepares nothing, dataSource={}",
+                        entry.source());
+            } else {
+                entries.add(entry);
+                initialize(entry);
+                verify(entry);
+            }
         }
     }
 
@@ -104,7 +137,7 @@ final class DatabaseEntryStartup {
     }
 
     void verify(DatabaseEntry entry) {
-        if (entries.pending().contains(entry) || !entries.contains(entry)) {
+        if (entries.pending().contains(entry) || !entries.contains(entry) || markIfReadOnly(entry)) {
             return;
         }
         try {
@@ -167,6 +200,7 @@ final class DatabaseEntryStartup {
             try {
                 initialize(entry);
                 verify(entry);
+                confirmReaders();
             } catch (UnfitDatabaseException e) {
                 LOG.error(
                         "A database is reachable again but cannot participate in global transactions, problem={}",

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.snapshot.ServerCopies;
 import dev.concordat.participant.internal.snapshot.SnapshotOrders;
 import dev.concordat.participant.internal.snapshot.SnapshotSource;
 import dev.concordat.protocol.CutRequest;
@@ -18,6 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -50,7 +53,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
     /** Returns one entry per database, so that all DataSources of a database read the same snapshot. */
     private List<DatabaseEntry> entries() {
         Map<Object, DatabaseEntry> byDatabase = new LinkedHashMap<>();
-        for (DatabaseEntry entry : registry.entries()) {
+        for (DatabaseEntry entry : registry.readableEntries()) {
             byDatabase.putIfAbsent(
                     entry.database()
                             .metadata()
@@ -63,7 +66,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
 
     @Override
     public boolean isEmpty() {
-        return registry.entries().isEmpty();
+        return registry.readableEntries().isEmpty();
     }
 
     @Override
@@ -73,7 +76,7 @@ public final class JdbcSnapshotSource implements SnapshotSource {
 
     @Override
     public void warmUp() {
-        closePoolsExcept(registry.entries());
+        closePoolsExcept(registry.readableEntries());
         for (DatabaseEntry entry : entries()) {
             if (!products.containsKey(entry)) {
                 try {
@@ -97,7 +100,16 @@ public final class JdbcSnapshotSource implements SnapshotSource {
         List<DatabaseSnapshot> snapshots = new ArrayList<>();
         for (DatabaseEntry entry : entries()) {
             try {
-                snapshots.add(open(entry, timeout));
+                DatabaseSnapshot snapshot = open(entry, timeout);
+                snapshots.add(snapshot);
+                if (isRedundantReplica(entry, snapshot)) {
+                    snapshots.remove(snapshot);
+                    release(snapshot);
+                }
+                Optional<String> copies = ServerCopies.findIn(snapshots);
+                if (copies.isPresent()) {
+                    throw new SQLException(copies.get());
+                }
             } catch (SQLException | RuntimeException e) {
                 snapshots.forEach(this::release);
                 throw new IllegalStateException(
@@ -105,6 +117,22 @@ public final class JdbcSnapshotSource implements SnapshotSource {
             }
         }
         return new Export(snapshots, () -> snapshots.forEach(this::release));
+    }
+
+    /** A replica gets no snapshot, so that a query there fails. The cut fails if the service has no other copy of the database. */
+    private boolean isRedundantReplica(DatabaseEntry entry, DatabaseSnapshot snapshot) throws SQLException {
+        SnapshotSession session =
+                Objects.requireNonNull(registry.databases().snapshots().get(snapshot.handle()));
+        Optional<String> replication =
+                dialects.of(session.connection()).snapshots().findReplication(session.connection());
+        if (replication.isPresent()
+                && entries().stream()
+                        .noneMatch(other -> !other.equals(entry)
+                                && other.database()
+                                        .sharesOriginWith(session.metadata().database()))) {
+            throw new SQLException("the server may be a replica, because " + replication.get());
+        }
+        return replication.isPresent();
     }
 
     private DatabaseSnapshot open(DatabaseEntry entry, Duration timeout) throws SQLException {

@@ -20,7 +20,7 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
 
     @Override
     public boolean isEmpty() {
-        return registry.entries().isEmpty();
+        return registry.readableEntries().isEmpty();
     }
 
     @Override
@@ -45,7 +45,7 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
     /** Returns null if a database has not been reached or has no stable id: an incomplete list could be mistaken for a conflict. */
     @Override
     public @Nullable List<DatabaseRef> references() {
-        List<DatabaseEntry> members = registry.entries();
+        List<DatabaseEntry> members = registry.readableEntries();
         Set<DatabaseRef> all = new LinkedHashSet<>();
         for (DatabaseEntry entry : members) {
             ConnectionMetadata metadata = entry.database().metadata().orElse(null);

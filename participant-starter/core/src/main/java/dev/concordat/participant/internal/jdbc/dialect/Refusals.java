@@ -53,7 +53,8 @@ public final class Refusals {
     public static BranchRefusedException onReplica(BranchKey key) {
         return new BranchRefusedException(
                 key.transaction(),
-                "branch " + key.branch() + " began on a standby, where nothing can be prepared. Use the primary's"
+                "branch " + key.branch()
+                        + " began on a standby or with an account that may only read, so that nothing can be prepared. Use the primary's"
                         + " DataSource; if the standby has just been promoted, try again",
                 null);
     }

@@ -24,6 +24,14 @@ public sealed interface SnapshotSql {
         return Optional.empty();
     }
 
+    /** Whether the account may select from a table of the application, and change no table. */
+    boolean mayOnlyRead(Connection connection) throws SQLException;
+
+    /** Whether the database has a fence table, in a product whose lasting id does not imply that. */
+    default boolean isSetUp(Connection connection) throws SQLException {
+        return true;
+    }
+
     /** Creates a restore point and returns its position in the server's log. */
     String createRestorePoint(Connection connection, String name) throws SQLException;
 

@@ -53,7 +53,13 @@ final class MySqlMetadata {
         CachedDatabase cached = databases.get(location);
         if (cached == null || !cached.identity().hasStableTag() || (fresh && phaseTwo)) {
             boolean opensTransaction = !connection.getAutoCommit() && physical != null && !physical.inTransaction();
-            cached = identify(connection, login, opensTransaction);
+            CachedDatabase identified = identify(connection, login, opensTransaction);
+            // An account that may only read need not see the id that another account has found.
+            boolean hidden = cached != null
+                    && cached.identity().hasStableTag()
+                    && !identified.identity().hasStableTag()
+                    && !cached.user().equals(login.user());
+            cached = cached != null && hidden ? cached : identified;
             if (!phaseTwo && !cached.identity().hasStableTag() && !databases.containsKey(location)) {
                 cached = findOnSameServer(login).orElse(cached);
             }

@@ -4,13 +4,19 @@ import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Opens InnoDB read views, which cannot be exported. */
 final class MySqlSnapshots implements SnapshotSql.SessionBound {
 
     private static final String SAVEPOINT = "savepoint concordat_snapshot";
+    private static final Pattern READ_GRANT = Pattern.compile("^GRANT SELECT\\b.* ON (?!\\S*concordat_)");
+    private static final Pattern WRITE_GRANT = Pattern.compile("(?:^GRANT|,) (?:ALL|INSERT|UPDATE|DELETE)\\b");
+    /** MariaDB's installer lets every user write to its sample schemas. */
+    private static final Pattern SAMPLE_GRANT = Pattern.compile(" ON .test\\S* TO PUBLIC$");
 
     private final ReplicationChannels channels = new ReplicationChannels();
 
@@ -41,6 +47,16 @@ final class MySqlSnapshots implements SnapshotSql.SessionBound {
     @Override
     public Optional<String> findReplication(Connection connection) throws SQLException {
         return channels.find(connection);
+    }
+
+    @Override
+    public boolean mayOnlyRead(Connection connection) throws SQLException {
+        List<String> grants = Rows.all(connection, "show grants").stream()
+                .map(row -> row.get(0))
+                .filter(grant -> !SAMPLE_GRANT.matcher(grant).find())
+                .toList();
+        return grants.stream().anyMatch(READ_GRANT.asPredicate())
+                && grants.stream().noneMatch(WRITE_GRANT.asPredicate());
     }
 
     /** The session's SQL mode is not known yet, so {@link QueryInspector} repeats this check. */

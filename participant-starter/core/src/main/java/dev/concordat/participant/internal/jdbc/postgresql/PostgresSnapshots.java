@@ -21,6 +21,11 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
     private static final Pattern NOTIFY =
             Pattern.compile("(?:^|;)\\s*notify\\b|\\bpg_notify\\s*\\(", Pattern.CASE_INSENSITIVE);
 
+    private static final String MAY_ONLY_READ = """
+            select bool_or(relname not like 'concordat%' and pg_catalog.has_any_column_privilege(oid, 'select'))
+              and not bool_or(pg_catalog.has_any_column_privilege(oid, 'insert, update') or pg_catalog.has_table_privilege(oid, 'delete'))
+              from pg_catalog.pg_class where oid >= 16384 and relkind in ('r', 'p', 'v', 'm')""";
+
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     /** The server ends the export of a frozen instance this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -59,6 +64,19 @@ final class PostgresSnapshots implements SnapshotSql.Importable {
             statement.execute();
             return ChangedRelations.first(statement.getResultSet());
         }
+    }
+
+    @Override
+    public boolean mayOnlyRead(Connection connection) throws SQLException {
+        return "t".equals(query(connection, MAY_ONLY_READ));
+    }
+
+    @Override
+    public boolean isSetUp(Connection connection) throws SQLException {
+        return "t"
+                .equals(query(
+                        connection,
+                        "select exists (select from pg_catalog.pg_class where relname = 'concordat_fence')"));
     }
 
     @Override
