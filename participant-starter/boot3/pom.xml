@@ -50,6 +50,11 @@
       <groupId>com.fasterxml.jackson.module</groupId>
       <artifactId>jackson-module-parameter-names</artifactId>
     </dependency>
+    <!-- Lets Reactor propagate the transaction without any setup. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>context-propagation</artifactId>
+    </dependency>
 
     <!-- Optional integrations, used if the application has them on its class path. -->
     <dependency>

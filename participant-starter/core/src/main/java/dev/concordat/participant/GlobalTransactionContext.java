@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
@@ -20,9 +21,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Gives access to the current thread's global transaction and propagates it to other threads.
  *
- * <p>Executor beans, {@code @Async} and Reactor (with Micrometer context propagation) propagate the transaction
+ * <p>Executor beans, {@code @Async} and Reactor propagate the transaction
  * automatically. Use the {@code wrap} methods for everything else. The decision waits for wrapped work until the
- * transaction times out, and later work is rejected.
+ * transaction times out, and later work is rejected. Work that is wrapped outside a transaction runs outside one, which
+ * {@code concordat.strict=true} permits on any thread.
  */
 public final class GlobalTransactionContext {
 
@@ -79,22 +81,23 @@ public final class GlobalTransactionContext {
 
     /** Returns a task that runs in the current global transaction on any thread. Run it exactly once. */
     public static Runnable wrap(Runnable work) {
-        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElse(work);
+        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
+                .wrap(work));
     }
 
     /** Wraps a callable like {@link #wrap(Runnable)}. */
     public static <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
-        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElse(work);
+        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
+                .wrap(work));
     }
 
     /** Wraps a supplier like {@link #wrap(Runnable)}, for example for {@code CompletableFuture.supplyAsync}. */
     public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
         Optional<ContextSnapshot> captured = ContextSnapshot.capture();
-        if (captured.isEmpty()) {
-            return work;
-        }
+        Supplier<BranchScope.Binding> context =
+                captured.isPresent() ? captured.get()::begin : Handover.capture()::begin;
         return () -> {
-            BranchScope.Binding binding = captured.get().begin();
+            BranchScope.Binding binding = context.get();
             try {
                 return work.get();
             } finally {

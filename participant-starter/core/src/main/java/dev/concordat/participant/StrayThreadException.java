@@ -12,9 +12,16 @@ public class StrayThreadException extends BranchRefusedException {
 
     /** Creates an exception that names the thread. */
     public StrayThreadException(TransactionId transaction, String thread) {
+        this(transaction, thread, "an unknown call site");
+    }
+
+    /** Creates an exception that names the thread and the application's code that it was running. */
+    public StrayThreadException(TransactionId transaction, String thread, String callSite) {
         super(
                 transaction,
-                "thread '" + thread + "' was started in the transaction but has no transaction context, so its writes"
+                "thread '" + thread
+                        + "' was started in the transaction but has no transaction context, so its writes at "
+                        + callSite
                         + " could not be rolled back. Use GlobalTransactionContext.wrap(...) or an executor bean."
                         + " GlobalTransactionContext.outside(...) gives up atomicity for that work: its writes stay when the"
                         + " transaction aborts",

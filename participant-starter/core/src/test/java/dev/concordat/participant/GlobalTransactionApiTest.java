@@ -82,11 +82,11 @@ class GlobalTransactionApiTest {
             return "done";
         });
         BranchScope.Binding elsewhere = BranchScope.bindNone();
-        Supplier<String> outside = () -> "as it is";
+        Supplier<Optional<BranchScope>> outside = BranchScope::current;
 
         assertThat(inside.get()).isEqualTo("done");
         assertThat(BranchScope.current()).isEmpty();
-        assertThat(GlobalTransactionContext.wrapSupplier(outside)).isSameAs(outside);
+        assertThat(GlobalTransactionContext.wrapSupplier(outside).get()).isEmpty();
         elsewhere.close();
         assertThat(seen).containsExactly(Optional.of(scope));
     }

@@ -11,6 +11,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.cluster.RegisteredClusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
 import dev.concordat.participant.internal.incoming.HolderLocator;
@@ -196,7 +197,8 @@ class SeveralClustersTest {
                         TransactionLocks.UNAVAILABLE,
                         "i-1",
                         HolderLocator.NONE,
-                        scope -> {}))
+                        scope -> {},
+                        ScopePolicy.DEFAULT))
                 .doFilter(request, response, new MockFilterChain());
         return response;
     }

@@ -3,6 +3,8 @@ package dev.concordat.participant.matrix;
 import io.github.resilience4j.bulkhead.annotation.Bulkhead;
 import io.github.resilience4j.retry.annotation.Retry;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
@@ -20,6 +22,14 @@ public class Around {
     public void retriedByResilience4j(Runnable work) {
         work.run();
     }
+
+    @Retry(name = "matrix")
+    public CompletableFuture<Void> retriedFuture(Supplier<CompletableFuture<Void>> work) {
+        return work.get();
+    }
+
+    @CacheEvict("around")
+    public void evict(String key) {}
 
     @Async
     public CompletableFuture<Void> async(Runnable work) {

@@ -16,6 +16,12 @@ class Desk {
         this.ledger = ledger;
     }
 
+    @PostMapping("/counter/{text}")
+    String writeNow(@PathVariable("text") String text) {
+        ledger.write(text);
+        return text;
+    }
+
     @PostMapping("/desk/{text}")
     void write(@PathVariable("text") String text) {
         around.forgotten(() -> ledger.write(text));

@@ -3,27 +3,28 @@ package dev.concordat.participant.matrix;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import java.util.List;
-import reactor.core.publisher.Hooks;
+import java.util.stream.Stream;
 
 /** The running application, with access to its database after every decision has been executed. */
 final class RunningMatrix implements AutoCloseable {
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final RunningNotes application = RunningNotes.start(
-            "matrix",
-            coordinator,
-            "spring.main.sources=" + MatrixConfiguration.class.getName(),
-            // With Resilience4j too.
-            "spring.autoconfigure.exclude=",
-            "spring.cache.type=simple",
-            "resilience4j.retry.instances.matrix.max-attempts=2",
-            "resilience4j.retry.instances.matrix.wait-duration=1ms",
-            "resilience4j.thread-pool-bulkhead.instances.matrix.max-thread-pool-size=1",
-            "resilience4j.thread-pool-bulkhead.instances.matrix.core-thread-pool-size=1");
+    private final RunningNotes application;
 
-    RunningMatrix() {
-        // Boot does this for spring.reactor.context-propagation=auto when it detects Reactor.
-        Hooks.enableAutomaticContextPropagation();
+    RunningMatrix(String... properties) {
+        Stream<String> standard = Stream.of(
+                "spring.main.sources=" + MatrixConfiguration.class.getName(),
+                // With Resilience4j too.
+                "spring.autoconfigure.exclude=",
+                "spring.cache.type=simple",
+                "resilience4j.retry.instances.matrix.max-attempts=2",
+                "resilience4j.retry.instances.matrix.wait-duration=1ms",
+                "resilience4j.thread-pool-bulkhead.instances.matrix.max-thread-pool-size=1",
+                "resilience4j.thread-pool-bulkhead.instances.matrix.core-thread-pool-size=1");
+        application = RunningNotes.start(
+                "matrix",
+                coordinator,
+                Stream.concat(standard, Stream.of(properties)).toArray(String[]::new));
     }
 
     <T> T bean(Class<T> type) {
@@ -61,7 +62,6 @@ final class RunningMatrix implements AutoCloseable {
 
     @Override
     public void close() {
-        Hooks.disableAutomaticContextPropagation();
         application.close();
         coordinator.close();
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.StrayThreadException;
+import dev.concordat.participant.internal.guard.ContextlessWork;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,27 +16,37 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests which threads a global transaction propagates to, which work it waits for, and how propagations behave. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
+@ExtendWith(OutputCaptureExtension.class)
 class ThreadsIT {
 
     private RunningMatrix matrix;
@@ -208,6 +220,146 @@ class ThreadsIT {
         assertJoins(() -> Mono.fromRunnable(() -> ledger.write("a"))
                 .subscribeOn(Schedulers.boundedElastic())
                 .block());
+    }
+
+    @Test
+    void callsJoinedByFlatMapParticipateWithoutAnyProperty() {
+        assertJoins(() -> post("debit").flatMap(response -> post("credit")).block());
+        assertJoins(() ->
+                post("debit").flatMap(response -> post("credit")).toFuture().join());
+    }
+
+    private Mono<String> post(String text) {
+        return matrix.bean(WebClient.Builder.class)
+                .build()
+                .post()
+                .uri(matrix.url("/counter/" + text))
+                .retrieve()
+                .bodyToMono(String.class);
+    }
+
+    @Test
+    void pipelinesParticipateWithAnyOperatorAndScheduler() {
+        Mono<String> assembledOutside = Mono.delay(Duration.ofMillis(1))
+                .publishOn(Schedulers.boundedElastic())
+                .map(tick -> write("a"));
+
+        assertJoins(assembledOutside::block);
+        assertJoins(() -> assertThat(assembledOutside.flux().toStream()).hasSize(1));
+        assertJoins(() -> Flux.just("a", "b")
+                .parallel()
+                .runOn(Schedulers.parallel())
+                .map(this::write)
+                .then()
+                .block());
+        assertJoins(() -> Mono.fromFuture(
+                        () -> new CompletableFuture<String>().completeOnTimeout("a", 20, TimeUnit.MILLISECONDS))
+                .map(this::write)
+                .block());
+    }
+
+    @Test
+    void subscriptionThatIsNotAwaitedStaysIndependentWithAWarning(CapturedOutput log) {
+        CountDownLatch written = new CountDownLatch(1);
+
+        assertThatThrownBy(() -> global.alone(() -> {
+                    Mono.fromCallable(() -> write("independent"))
+                            .subscribeOn(Schedulers.boundedElastic())
+                            .subscribe(text -> written.countDown());
+                    await(written);
+                    throw new IllegalStateException("after all");
+                }))
+                .hasMessage("after all");
+
+        assertThat(matrix.settledRows()).containsExactly("independent");
+        assertThat(log.getAll()).containsOnlyOnce("calls subscribe() and does not wait");
+    }
+
+    @Test
+    void subscriberThatRunsOnTheTransactionsThreadParticipates() {
+        Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
+        events.asFlux().contextWrite(context -> context.put("key", "value")).subscribe(this::write);
+
+        assertJoins(() -> events.tryEmitNext("a").orThrow());
+        assertJoins(() -> Mono.fromCallable(() -> write("b"))
+                .contextWrite(context -> context.put("key", "value"))
+                .subscribe());
+    }
+
+    @Test
+    void writeWithoutAContextIsLoggedOnceAndCountedWhileATransactionIsOpen(CapturedOutput log) {
+        String url = matrix.url("/none");
+        ContextlessWork work = matrix.bean(ContextlessWork.class);
+        long before = work.count();
+
+        assertThat(Runner.JDK_POOL.run(this::insertReturning, url)).isNull();
+        assertThat(work.count()).isEqualTo(before);
+        global.alone(() -> {
+            assertThat(Runner.JDK_POOL.run(this::insertReturning, url)).isNull();
+            assertThat(Runner.COMMON_POOL.run(this::insertReturning, url)).isNull();
+            assertThat(Runner.JDK_POOL.run(() -> post("call").block(), url)).isNull();
+            assertThat(Runner.JDK_POOL.run(() -> matrix.bean(JdbcTemplate.class).queryForList("select 1"), url))
+                    .isNull();
+        });
+
+        assertThat(matrix.settledRows()).hasSize(4);
+        assertThat(work.count()).isEqualTo(before + 3);
+        assertThat(log.getAll())
+                .containsOnlyOnce("work=a write, at=" + ThreadsIT.class.getName() + ".insertReturning(");
+    }
+
+    private void insertReturning() {
+        matrix.bean(JdbcTemplate.class).queryForList("insert into card (text) values ('a') returning id");
+    }
+
+    @Test
+    void poolThreadThatATransactionStartedServesOtherCallers() {
+        ExecutorService pool = Executors.newFixedThreadPool(1);
+        CountDownLatch started = new CountDownLatch(1);
+        CountDownLatch otherIsDone = new CountDownLatch(1);
+        CompletableFuture<Void> transaction = CompletableFuture.runAsync(
+                () -> startPoolAndWait(pool, started, otherIsDone), task -> new Thread(task).start());
+        await(started);
+
+        try {
+            serveOtherCaller(pool);
+        } finally {
+            otherIsDone.countDown();
+            pool.shutdown();
+        }
+
+        join(transaction);
+        assertThat(matrix.settledRows()).containsExactly("other", "own");
+    }
+
+    private void serveOtherCaller(ExecutorService pool) {
+        join(pool.submit(() -> ledger.write("other")));
+    }
+
+    private void startPoolAndWait(ExecutorService pool, CountDownLatch started, CountDownLatch otherIsDone) {
+        global.alone(() -> {
+            ledger.write("own");
+            Thread worker =
+                    CompletableFuture.supplyAsync(Thread::currentThread, pool).join();
+            Awaitility.await().until(() -> worker.getState() == Thread.State.WAITING);
+            started.countDown();
+            await(otherIsDone);
+        });
+    }
+
+    @Test
+    void poolThreadThatATransactionStartedStillRejectsItsTasks() {
+        ExecutorService pool = Executors.newFixedThreadPool(1);
+
+        assertThatThrownBy(() -> global.alone(() -> {
+                    join(pool.submit(() -> {}));
+                    assertThatThrownBy(pool.submit(() -> ledger.write("a"))::get)
+                            .hasCauseInstanceOf(StrayThreadException.class);
+                }))
+                .hasMessageContaining("stray-thread");
+        pool.shutdown();
+
+        assertThat(matrix.settledRows()).isEmpty();
     }
 
     @Test

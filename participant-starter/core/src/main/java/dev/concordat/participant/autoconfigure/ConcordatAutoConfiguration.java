@@ -4,7 +4,9 @@ import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
@@ -45,6 +47,7 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({ConcordatProperties.class, StrictMode.class})
 @Import({
+    StrictModeConfiguration.class,
     OnePhaseConfiguration.class,
     DiscoveryConfiguration.class,
     LockConfiguration.class,
@@ -100,6 +103,8 @@ class ConcordatAutoConfiguration {
             ObjectProvider<OwnBranches> ownBranches,
             SnapshotReader snapshots,
             ObjectProvider<KeyedTransactions> keys,
+            ContextlessWork contextless,
+            ScopePolicy policy,
             TransactionLocks locks) {
         if (identity.missingSetting() != null) {
             return new UnconfiguredTransactionTemplate(identity.missingSetting());
@@ -123,6 +128,7 @@ class ConcordatAutoConfiguration {
                         () -> managers.stream().toList(),
                         incomplete,
                         SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
+                .withPolicy(policy, contextless)
                 .withOnePhase(onePhase)
                 .withSnapshots(snapshots)
                 .withKeys(keys.getIfAvailable())

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -32,6 +33,7 @@ class IncomingCallsConfiguration {
             ObjectProvider<DataSourceRegistry> dataSources,
             Clusters clusters,
             ObjectProvider<PhaseTwo> phaseTwo,
+            ScopePolicy policy,
             TransactionLocks locks) {
         // Cached, because a bean lookup per request costs as much as the rest of the filter.
         Supplier<@Nullable DataSourceRegistry> cachedRegistry =
@@ -54,6 +56,7 @@ class IncomingCallsConfiguration {
                         properties.participant().prepare(),
                         cachedRegistry,
                         () -> clusters.anyAvailable().client()),
-                new Sagas(clusters, identity.participant())::join);
+                new Sagas(clusters, identity.participant())::join,
+                policy);
     }
 }

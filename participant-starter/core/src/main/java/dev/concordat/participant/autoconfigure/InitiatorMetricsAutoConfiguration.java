@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.branch.OnePhaseOutcome;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
 import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.SnapshotReader;
@@ -35,6 +36,16 @@ class InitiatorMetricsAutoConfiguration {
                 .tag("participant", participant)
                 .register(registry)
                 .increment());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatContextlessWorkMeters")
+    MeterBinder concordatContextlessWorkMeters(ObjectProvider<ContextlessWork> work) {
+        ParticipantMetric metric = ParticipantMetric.CONTEXTLESS_WORK;
+        return registry ->
+                work.ifAvailable(bean -> FunctionCounter.builder(metric.getName(), bean, ContextlessWork::count)
+                        .description(metric.description())
+                        .register(registry));
     }
 
     @Bean

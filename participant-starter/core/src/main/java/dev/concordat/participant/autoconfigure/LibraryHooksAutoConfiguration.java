@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.hibernate.CachePostProcessor;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
+import dev.concordat.participant.internal.threads.ReactorPropagation;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,9 +11,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Hooks;
 
 /**
- * Registers the starter with Hibernate and Micrometer. Both would also load it from {@code META-INF/services}, but then regardless of
+ * Registers the starter with Hibernate, Micrometer and Reactor. The first two would also load it from {@code META-INF/services}, but then regardless of
  * {@code concordat.enabled}.
  */
 @AutoConfiguration
@@ -39,6 +41,21 @@ class LibraryHooksAutoConfiguration {
         @ConditionalOnMissingBean(name = "concordatContextPropagation")
         static BeanFactoryPostProcessor concordatContextPropagation() {
             return beans -> ContextRegistry.getInstance().registerThreadLocalAccessor(new BranchScopeAccessor());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({ContextRegistry.class, Hooks.class})
+    @ConditionalOnProperty(
+            name = StrictModeConfiguration.REACTOR_PROPAGATION,
+            havingValue = "auto",
+            matchIfMissing = true)
+    static class ReactorConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        static ReactorPropagation concordatReactorPropagation() {
+            return new ReactorPropagation();
         }
     }
 }

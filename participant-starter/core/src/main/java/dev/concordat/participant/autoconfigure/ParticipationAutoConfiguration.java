@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.properties.WritesOutsideProperties;
 import dev.concordat.participant.internal.report.Participation;
@@ -41,10 +42,15 @@ class ParticipationAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    OutsideWrites concordatOutsideWrites(WritesOutsideProperties properties, BeanFactory beans) {
+    OutsideWrites concordatOutsideWrites(
+            WritesOutsideProperties properties, BeanFactory beans, ObjectProvider<ContextlessWork> contextless) {
         List<String> applicationPackages =
                 AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
-        return new OutsideWrites(properties.writesOutside(), new CallSites(applicationPackages), System::nanoTime);
+        return new OutsideWrites(
+                properties.writesOutside(),
+                new CallSites(applicationPackages),
+                System::nanoTime,
+                contextless.getIfAvailable(ContextlessWork::lenient));
     }
 
     @Bean

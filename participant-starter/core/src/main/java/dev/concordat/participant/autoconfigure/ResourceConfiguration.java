@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
@@ -97,13 +98,15 @@ class ResourceConfiguration {
     Enlister concordatEnlister(
             ObjectProvider<ResourceRegistry> resources,
             ObjectProvider<CoordinatorContact> contact,
+            ContextlessWork contextless,
             ResourceProperties properties) {
         SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
         SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
         return new ScopeEnlister(
                 name -> registry.obtain().contains(name),
                 scope -> coordinators.obtain().refusal(scope),
-                properties.omitDefaultCluster());
+                properties.omitDefaultCluster(),
+                contextless);
     }
 
     @Bean

@@ -45,12 +45,14 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
             return next.newCall(method, options);
         }
         Optional<CallOrigin> origin = CallOrigin.current(calls);
+        if (origin.isEmpty() && !options.getOption(PROPAGATED)) {
+            calls.checkWithoutScope(() -> address(method, options, next));
+        }
         boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
         if ((origin.isEmpty() && unary) || options.getOption(PROPAGATED)) {
             return next.newCall(method, options);
         }
-        String authority = Objects.requireNonNullElseGet(options.getAuthority(), next::authority);
-        URI address = CallTarget.parse("grpc://" + authority + "/" + method.getFullMethodName());
+        URI address = address(method, options, next);
         if (calls.isExcluded(address)) {
             return next.newCall(method, options);
         }
@@ -67,5 +69,10 @@ public final class GrpcClientPropagation implements ClientInterceptor, PriorityO
             stream = new GrpcStreamingCall<>(origin.get(), address, method, stream);
         }
         return new GrpcStreamGuard<>(origin.orElse(null), calls, address, stream);
+    }
+
+    private static URI address(MethodDescriptor<?, ?> method, CallOptions options, Channel channel) {
+        String authority = Objects.requireNonNullElseGet(options.getAuthority(), channel::authority);
+        return CallTarget.parse("grpc://" + authority + "/" + method.getFullMethodName());
     }
 }

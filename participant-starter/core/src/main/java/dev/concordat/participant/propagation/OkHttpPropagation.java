@@ -51,6 +51,9 @@ public final class OkHttpPropagation {
     private void onStart(Call call) {
         OkHttpCallbacks.install(call);
         Optional<OkHttpCall> current = current();
+        if (current.isEmpty()) {
+            calls.checkWithoutScope(() -> call.request().url().uri());
+        }
         if (started.putIfAbsent(call, current) == null) {
             current.ifPresent(found -> found.origin().track(call.request().url().uri()));
         }

@@ -3,9 +3,9 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.CommonPoolTasks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.ThreadBinding;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.guard.StrictMode;
@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
@@ -43,6 +45,7 @@ public final class OutgoingCalls implements EnvironmentAware {
     private final ExpiringCache<String, Boolean> warned;
     private final KnownServers servers;
     private volatile StrictMode strictMode = StrictMode.OFF;
+    private volatile ContextlessWork contextless = ContextlessWork.lenient();
 
     /** Creates an instance that propagates to these hosts. */
     public OutgoingCalls(PropagationHosts hosts) {
@@ -101,10 +104,12 @@ public final class OutgoingCalls implements EnvironmentAware {
     /** Like {@link #open(URI, String)}, for a scope that is not bound to the current thread. */
     public Optional<OutgoingCall> open(@Nullable BranchScope scope, URI address, @Nullable String existingHeader) {
         if (scope == null) {
-            if (CommonPoolTasks.mayHaveSubmitter() && !isExcluded(address)) {
-                SnapshotGuard.failSubmittersOfTask();
+            Optional<BranchScope> origin = ThreadBinding.strayThreadOrigin();
+            if (origin.isPresent()) {
+                return openOnStrayThread(origin.get(), address);
             }
-            return ThreadBinding.strayThreadOrigin().flatMap(origin -> openOnStrayThread(origin, address));
+            checkWithoutScope(() -> address);
+            return Optional.empty();
         }
         if (isOpen(scope, existingHeader)) {
             return Optional.empty();
@@ -141,6 +146,24 @@ public final class OutgoingCalls implements EnvironmentAware {
     static BranchRefusedException reject(BranchScope scope, String reason, String detail) {
         scope.branches().setGlobalRollbackOnly(new AbortCause(reason, detail));
         return new BranchRefusedException(scope.transaction(), detail, null);
+    }
+
+    /** Checks a call that the current thread makes outside any transaction, because its task may have left one. */
+    void checkWithoutScope(Supplier<URI> target) {
+        URI address = contextless.isPossible() ? target.get() : null;
+        if (address == null || isExcluded(address)) {
+            return;
+        }
+        SnapshotGuard.failSubmittersOfTask();
+        if (contextless.isDetected() && isListed(address)) {
+            contextless.report("a call to " + CallTarget.of(address), null);
+        }
+    }
+
+    /** Spring calls this for every bean of this class, including one that the application declares. */
+    @Autowired(required = false)
+    void setContextlessWork(ContextlessWork guard) {
+        contextless = guard;
     }
 
     /** A thread without the transaction context cannot enlist a call, but may make those that need no branch. */

@@ -2,6 +2,7 @@ package dev.concordat.participant.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.Handover;
 import io.github.resilience4j.core.ContextPropagator;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,15 +20,16 @@ public final class BranchScopePropagator implements ContextPropagator<BranchScop
      */
     public static final class Carried {
 
-        private final BranchScope scope;
+        private final Supplier<BranchScope.Binding> context;
         private BranchScope.@Nullable Binding binding;
 
-        private Carried(BranchScope scope) {
-            this.scope = scope;
+        private Carried() {
+            BranchScope scope = BranchScope.current().orElse(null);
+            this.context = scope == null ? Handover.capture()::begin : () -> ContextSnapshot.beginTaskIn(scope);
         }
 
         private void begin() {
-            binding = ContextSnapshot.beginTaskIn(scope);
+            binding = context.get();
         }
 
         private void end() {
@@ -53,7 +55,7 @@ public final class BranchScopePropagator implements ContextPropagator<BranchScop
 
     @Override
     public Supplier<Optional<Carried>> retrieve() {
-        return () -> BranchScope.current().map(Carried::new);
+        return () -> Optional.of(new Carried());
     }
 
     @Override

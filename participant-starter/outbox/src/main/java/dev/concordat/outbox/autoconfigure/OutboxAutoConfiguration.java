@@ -16,6 +16,7 @@ import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
@@ -75,11 +76,13 @@ class OutboxAutoConfiguration {
             ObjectProvider<Enlister> enlister,
             ObjectProvider<HeldRows> rows,
             ObjectProvider<ObservationRegistry> observations,
+            ObjectProvider<ContextlessWork> contextless,
             OutboxProperties properties) {
         return new Outbox(
                 SingletonSupplier.of(() -> new HeldBranches(stores.getObject(), enlister::getObject, rows::getObject))
                         ::obtain,
                 SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))::obtain,
+                SingletonSupplier.of(() -> contextless.getIfAvailable(ContextlessWork::lenient))::obtain,
                 properties.maxMessageSize().toBytes());
     }
 

@@ -42,7 +42,9 @@ public final class BranchScope {
     private final JoinedTimeouts joinedTimeouts;
     private final ScopeCompletion completion = new ScopeCompletion();
     private final ScopeLocks locks = new ScopeLocks(this);
-    private final WeakReference<BranchScope> weakReference = new WeakReference<>(this);
+    private final ThreadOrigin origin = new ThreadOrigin(new WeakReference<>(this), null);
+    private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
+    private volatile boolean beganInOwnWork;
     private volatile @Nullable OnePhaseCommit onePhase;
     private volatile boolean hasRead;
     private volatile @Nullable SagaContext saga;
@@ -204,16 +206,35 @@ public final class BranchScope {
 
     /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
-        return ThreadBinding.push(this, weakReference, null);
+        return ThreadBinding.push(this, null);
     }
 
     /** Unbinds the current thread from any scope until the result is closed. */
     public static Binding bindNone() {
-        return ThreadBinding.push(null, null, null);
+        return ThreadBinding.push(null, null);
     }
 
-    WeakReference<BranchScope> weakReference() {
-        return weakReference;
+    ThreadOrigin origin() {
+        return origin;
+    }
+
+    /**
+     * Sets the application context's settings, before any work runs in this scope.
+     *
+     * @param inSubmittedTask whether a task of a pool or client has begun the transaction
+     */
+    public void setPolicy(ScopePolicy settings, boolean inSubmittedTask) {
+        policy = settings;
+        beganInOwnWork = !inSubmittedTask;
+    }
+
+    public ScopePolicy policy() {
+        return policy;
+    }
+
+    /** Whether this transaction is known not to have begun in a task of a pool or client. */
+    public boolean beganInOwnWork() {
+        return beganInOwnWork;
     }
 
     /** Returns the tasks on other threads that this scope was propagated to. */

@@ -28,6 +28,19 @@ public final class CallSites {
             "org.apache.",
             "org.postgresql.",
             "com.zaxxer.",
+            "com.mysql.",
+            "org.mariadb.",
+            "okhttp3.",
+            "retrofit2.",
+            "feign.",
+            "io.grpc.",
+            "io.netty.",
+            "org.eclipse.jetty.",
+            "com.google.common.",
+            "io.github.resilience4j.",
+            "io.opentelemetry.",
+            "kotlinx.",
+            "dev.concordat.outbox.internal.",
             "reactor.",
             "io.micrometer.");
 
@@ -96,7 +109,7 @@ public final class CallSites {
     }
 
     /** Whether the class belongs to the starter or to a known framework. */
-    static boolean isFramework(Class<?> type) {
+    public static boolean isFramework(Class<?> type) {
         return FRAMEWORKS.stream().anyMatch(type.getName()::startsWith) || isStarterClass(type);
     }
 
@@ -105,8 +118,9 @@ public final class CallSites {
         return frame.getFileName() != null && frame.getLineNumber() > 0;
     }
 
-    private static boolean isStarterClass(Class<?> type) {
-        return type.getProtectionDomain().getCodeSource() != null
+    static boolean isStarterClass(Class<?> type) {
+        return type.getName().startsWith("dev.concordat.")
+                && type.getProtectionDomain().getCodeSource() != null
                 && CallSites.class.getProtectionDomain().getCodeSource() != null
                 && CallSites.class
                         .getProtectionDomain()

@@ -20,7 +20,7 @@ public final class ContextSnapshot {
     private static final String LIBRARY = "a library that propagates contexts, such as Reactor";
 
     private static final Pattern FRAMEWORK_CLASSES =
-            Pattern.compile("(java|javax|jdk|sun|org\\.springframework|io\\.micrometer"
+            Pattern.compile("(java|javax|jdk|sun|org\\.springframework|io\\.micrometer|reactor"
                     + "|dev\\.concordat\\.participant\\.(internal\\.(context\\.(ContextSnapshot|PropagatingExecutor)|threads|initiator)|threads|GlobalTransactionContext))\\b.*"
                     + "|.*\\$\\$SpringCGLIB\\$\\$.*|.*\\.\\$Proxy.*");
 
@@ -105,7 +105,7 @@ public final class ContextSnapshot {
      */
     public BranchScope.Binding begin() {
         ContextSnapshot tracked = startTracking();
-        return ThreadBinding.push(scope, scope.weakReference(), tracked);
+        return ThreadBinding.push(scope, tracked);
     }
 
     /** Like {@link #begin()}, for an executor that propagates the context of every task. */
@@ -159,10 +159,10 @@ public final class ContextSnapshot {
     /**
      * Records a failure of the task that no caller will see. If the task had begun a branch or a call, the transaction
      * would be incomplete and is marked rollback-only. Otherwise the task was unrelated to it, such as sending an
-     * email, and the failure is only logged.
+     * email, and the failure is only logged. Strict mode does not assume that, because the task may have been about to write.
      */
     public void onUncaughtFailure(Throwable failure) {
-        if (!participated) {
+        if (!participated && !scope.policy().strict()) {
             LOG.warn(
                     "A task on another thread failed before it joined its global"
                             + " transaction, which continues without it, transaction={}, from={}",

@@ -13,9 +13,11 @@ import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.transaction.IllegalTransactionStateException;
 
 /**
- * Logs one warning for each {@code @CacheEvict} or {@code @CachePut} method that is called in a global transaction.
+ * Logs one warning for each {@code @CacheEvict} or {@code @CachePut} method that is called in a global transaction, or
+ * rejects the call in strict mode.
  * Spring changes the cache when the method returns, at which point the branch is prepared but not decided. Evicting the
  * keys again after the outcome would mean computing them on another thread, where their inputs may be unavailable.
  * Thread-safe.
@@ -37,12 +39,19 @@ public final class EarlyCacheChanges extends StaticMethodMatcherPointcut impleme
 
     @Override
     public void before(Method method, @Nullable Object[] arguments, @Nullable Object target) {
-        if (BranchScope.current().isPresent() && logged.add(method)) {
+        BranchScope scope = BranchScope.current().orElse(null);
+        String name = method.getDeclaringClass().getName() + "." + method.getName();
+        if (scope != null && scope.policy().strict()) {
+            throw new IllegalTransactionStateException("concordat.strict=true rejects " + name
+                    + ", because it would change a cache before the global transaction is decided. Change the cache in a"
+                    + " @TransactionalEventListener, or opt out with GlobalTransactionContext.outside(...)");
+        }
+        if (scope != null && logged.add(method)) {
             LOG.warn(
                     "A method changes a cache before the global transaction is decided. Other callers"
                             + " can cache the old value again until then, and a cached value stays after an abort."
                             + " Change the cache in a @TransactionalEventListener instead, method={}",
-                    method.getDeclaringClass().getName() + "." + method.getName());
+                    name);
         }
     }
 }

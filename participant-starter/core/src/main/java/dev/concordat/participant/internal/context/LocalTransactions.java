@@ -142,7 +142,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
             lastWrites.add(write);
         }
 
-        private void runLastWrites() {
+        private void beforeCommit() {
+            if (scope != null && !independent && scope.policy().strict()) {
+                SynchronizationClassifier.rejectEarlyCommits();
+            }
             if (!lastWrites.isEmpty() && execution instanceof TransactionStatus status) {
                 status.flush();
             }
@@ -218,7 +221,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        innermost().filter(local -> local.execution.equals(transaction)).ifPresent(LocalTransaction::runLastWrites);
+        innermost().filter(local -> local.execution.equals(transaction)).ifPresent(LocalTransaction::beforeCommit);
         markCompleting(transaction, true);
     }
 

@@ -24,6 +24,12 @@ public final class LocalWorkResolver {
             "jdk.",
             "sun.");
 
+    private static final List<String> RETRY_LIBRARIES = List.of(
+            "org.springframework.core.retry.",
+            "org.springframework.retry.",
+            "io.github.resilience4j.retry.",
+            "dev.failsafe.");
+
     private static final ThreadLocal<@Nullable Integer> TOLERATED = new ThreadLocal<>();
 
     private LocalWorkResolver() {}
@@ -34,13 +40,29 @@ public final class LocalWorkResolver {
         String name = TransactionSynchronizationManager.getCurrentTransactionName();
         return new LocalWork(
                 active && name != null ? qualify(name) : caller(active),
-                TOLERATED.get() != null
-                        || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()));
+                TOLERATED.get() != null || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()),
+                mayBeRetry());
     }
 
     /** Describes work that the current thread does in a resource that has no local transaction of Spring's. */
     public static LocalWork of(String definition) {
-        return new LocalWork(definition, TOLERATED.get() != null);
+        return new LocalWork(definition, TOLERATED.get() != null, mayBeRetry());
+    }
+
+    /**
+     * The next item of a batch runs the same code as a retry, so strict mode accepts only the retries of a retry library
+     * inside the transaction.
+     */
+    private static boolean mayBeRetry() {
+        BranchScope scope = ThreadBinding.currentScope();
+        if (scope == null
+                || !scope.policy().strict()
+                || !scope.branches().local().hasMissingWork()) {
+            return true;
+        }
+        return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                .takeWhile(type -> !type.endsWith(".initiator.CoordinatedTransactionTemplate"))
+                .anyMatch(type -> RETRY_LIBRARIES.stream().anyMatch(type::startsWith)));
     }
 
     /**

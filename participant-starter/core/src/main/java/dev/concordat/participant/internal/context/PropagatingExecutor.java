@@ -1,8 +1,6 @@
 package dev.concordat.participant.internal.context;
 
-import java.lang.ref.WeakReference;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -37,12 +35,11 @@ public final class PropagatingExecutor extends AbstractExecutorService {
 
     /**
      * Wraps the task with the current thread's scope, for an executor whose tasks are all wrapped by this method.
-     * Returns the task unchanged if there is no scope.
      */
     public static Runnable wrap(Runnable work) {
         return ContextSnapshot.capture()
                 .<Runnable>map(snapshot -> new Task(snapshot, work))
-                .orElse(work);
+                .orElseGet(() -> Handover.capture().wrap(work));
     }
 
     /**
@@ -50,19 +47,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
      * while that scope is open.
      */
     public static Runnable wrapScheduled(Runnable work) {
-        Optional<BranchScope> scope = BranchScope.current();
-        if (scope.isEmpty()) {
-            return work;
-        }
-        WeakReference<BranchScope> origin = scope.get().weakReference();
-        return () -> {
-            BranchScope.Binding binding = ThreadBinding.push(null, origin, null);
-            try {
-                work.run();
-            } finally {
-                binding.close();
-            }
-        };
+        return Handover.captureScheduled().wrap(work);
     }
 
     /** Submits a task to an executor with the current thread's scope. */

@@ -12,6 +12,7 @@ import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -54,6 +55,13 @@ final class SynchronizationClassifier {
         }
     };
 
+    private static final ClassValue<Boolean> SENDS_AFTER_COMMIT = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return sendsAfterCommit(type);
+        }
+    };
+
     private SynchronizationClassifier() {}
 
     /** Returns whether a callback of this thread's local transaction could add work to the global one after the commit. */
@@ -67,6 +75,24 @@ final class SynchronizationClassifier {
     /** Returns whether the callback must wait for the outcome. Otherwise it runs on the thread that registered it. */
     static boolean needsOutcome(TransactionSynchronization callback) {
         return !OutboxCapture.covers(callback) && NEEDS_OUTCOME.get(callback.getClass());
+    }
+
+    /** Rejects the commit of this thread's local transaction if a non-JDBC resource would commit with it. */
+    static void rejectEarlyCommits() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+            if (callback instanceof ResourceHolderSynchronization
+                    && !OutboxCapture.covers(callback)
+                    && SENDS_AFTER_COMMIT.get(callback.getClass())) {
+                throw new IllegalTransactionStateException(
+                        "concordat.strict=true rejects this local transaction, because "
+                                + callback.getClass().getName()
+                                + " would commit a non-JDBC resource before the global transaction is decided. Add"
+                                + " dev.concordat:concordat-outbox, and send through a template bean");
+            }
+        }
     }
 
     static boolean classify(Class<?> type) {

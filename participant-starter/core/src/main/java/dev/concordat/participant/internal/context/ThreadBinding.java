@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.context;
 
-import java.lang.ref.WeakReference;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -9,33 +8,41 @@ public final class ThreadBinding implements BranchScope.Binding {
 
     private static final ThreadLocal<@Nullable ThreadBinding> CURRENT = new ThreadLocal<>();
 
-    /**
-     * Inherited by the threads that a bound thread starts. The reference is weak because pool threads outlive the
-     * scope.
-     */
-    private static final InheritableThreadLocal<@Nullable WeakReference<BranchScope>> STARTED_IN =
-            new InheritableThreadLocal<>();
+    /** Inherited by the threads that a bound thread starts. */
+    private static final InheritableThreadLocal<@Nullable ThreadOrigin> STARTED_IN = new InheritableThreadLocal<>() {
+        @Override
+        protected @Nullable ThreadOrigin childValue(@Nullable ThreadOrigin parent) {
+            return parent == null ? null : parent.forNewThread();
+        }
+    };
 
     private final @Nullable BranchScope scope;
-    private final @Nullable ThreadBinding previous;
-    private final @Nullable WeakReference<BranchScope> previousOrigin;
+    private final @Nullable ThreadBinding previous = CURRENT.get();
+    private final @Nullable ThreadOrigin previousOrigin;
     private final @Nullable ContextSnapshot snapshot;
+    private final boolean insideScope;
     private boolean boundByLibrary;
 
+    /** Whether the scope applies to this thread only, so that libraries do not propagate it. */
+    private boolean hidden;
+
     private ThreadBinding(
-            @Nullable BranchScope scope,
-            @Nullable ThreadBinding previous,
-            @Nullable WeakReference<BranchScope> previousOrigin,
-            @Nullable ContextSnapshot snapshot) {
+            @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable ContextSnapshot snapshot) {
         this.scope = scope;
-        this.previous = previous;
         this.previousOrigin = previousOrigin;
         this.snapshot = snapshot;
+        this.insideScope = scope != null || (previous != null && previous.insideScope);
     }
 
     /** Whether the thread is bound to a scope, or explicitly to none. */
-    static boolean isBound() {
-        return CURRENT.get() != null;
+    public static boolean hasContext() {
+        ThreadBinding binding = CURRENT.get();
+        return binding != null && (binding.scope != null || origin() == null);
+    }
+
+    /** Whether the thread runs a task that is known to come from a scope or another task without its context. */
+    static boolean isMarkedWithoutContext() {
+        return CURRENT.get() != null && !hasContext();
     }
 
     static @Nullable BranchScope currentScope() {
@@ -43,35 +50,40 @@ public final class ThreadBinding implements BranchScope.Binding {
         return binding == null ? null : binding.scope;
     }
 
+    /** Returns the scope that libraries may propagate from this thread. */
+    public static @Nullable BranchScope propagatedScope() {
+        return propagatedScope(CURRENT.get());
+    }
+
+    private static @Nullable BranchScope propagatedScope(@Nullable ThreadBinding binding) {
+        return binding == null || binding.hidden ? null : binding.scope;
+    }
+
     static @Nullable ContextSnapshot currentSnapshot() {
         ThreadBinding binding = CURRENT.get();
+        while (binding != null && binding.hidden) {
+            binding = binding.previous;
+        }
         return binding == null ? null : binding.snapshot;
     }
 
-    static @Nullable WeakReference<BranchScope> origin() {
+    static @Nullable ThreadOrigin origin() {
         return STARTED_IN.get();
     }
 
     /**
-     * Returns the scope in which this unbound thread was started, as long as that scope is open. The thread's writes
-     * and calls would silently run outside that transaction. This check is cheap.
+     * Returns the scope from which this thread's task was started without the context, as long as that scope is open.
+     * The task's writes and calls would silently run outside that transaction. This check is cheap if there is none.
      */
     public static Optional<BranchScope> strayThreadOrigin() {
-        if (currentScope() != null) {
-            return Optional.empty();
-        }
-        WeakReference<BranchScope> origin = origin();
-        BranchScope scope = origin == null ? null : origin.get();
-        return scope == null || scope.branches().isSealed() ? Optional.empty() : Optional.of(scope);
+        ThreadOrigin origin = currentScope() == null ? origin() : null;
+        return origin == null
+                ? Optional.empty()
+                : Optional.ofNullable(origin.openScope()).filter(open -> origin.coversCurrentTask());
     }
 
-    static ThreadBinding push(
-            @Nullable BranchScope scope,
-            @Nullable WeakReference<BranchScope> origin,
-            @Nullable ContextSnapshot snapshot) {
-        ThreadBinding binding = new ThreadBinding(scope, CURRENT.get(), STARTED_IN.get(), snapshot);
-        set(binding, origin);
-        return binding;
+    static ThreadBinding push(@Nullable BranchScope scope, @Nullable ContextSnapshot snapshot) {
+        return new ThreadBinding(scope, origin(), snapshot).bind(scope == null ? null : scope.origin());
     }
 
     /**
@@ -79,41 +91,55 @@ public final class ThreadBinding implements BranchScope.Binding {
      * thread was started is then irrelevant, because each task carries its own.
      */
     static ThreadBinding pushTask(BranchScope scope, ContextSnapshot snapshot) {
-        ThreadBinding previous = CURRENT.get();
-        ThreadBinding binding =
-                new ThreadBinding(scope, previous, previous == null ? null : STARTED_IN.get(), snapshot);
-        set(binding, scope.weakReference());
+        return new ThreadBinding(scope, CURRENT.get() == null ? null : origin(), snapshot).bind(scope.origin());
+    }
+
+    /** Binds no scope, for a task that comes from this origin without its context. */
+    static ThreadBinding pushWithoutContext(ThreadOrigin origin) {
+        return new ThreadBinding(null, origin(), null).bind(origin);
+    }
+
+    /** Keeps the scope on this thread, but hides it from libraries that would propagate it to others. */
+    public static ThreadBinding pushHidden(BranchScope scope) {
+        ThreadBinding binding = push(scope, null);
+        binding.hidden = true;
         return binding;
     }
 
     /**
      * Binds the given scope, or none, for a library that sets and restores contexts in pairs, such as Micrometer's
-     * context propagation. The thread's work in between is tracked as a propagated task.
+     * context propagation. The thread's work in between is tracked as a propagated task. A library cannot take away a
+     * scope that it has not bound: a subscriber that the transaction's thread calls directly still participates.
      */
     public static void switchTo(@Nullable BranchScope target) {
         ThreadBinding current = CURRENT.get();
-        if (currentScope() == target) {
+        if (propagatedScope(current) == target) {
             return;
         }
-        if (current != null
-                && current.boundByLibrary
-                && target == (current.previous == null ? null : current.previous.scope)) {
+        if (current != null && current.boundByLibrary && target == propagatedScope(current.previous)) {
             current.close();
             return;
         }
         ThreadBinding binding;
-        if (target == null) {
-            binding = push(null, null, null);
-        } else {
+        if (target != null) {
             ContextSnapshot snapshot = ContextSnapshot.ofLibrary(target);
             snapshot.start();
-            binding = push(target, target.weakReference(), snapshot);
+            binding = push(target, snapshot);
+        } else if (current != null && current.scope != null && !current.boundByLibrary) {
+            binding = pushHidden(current.scope);
+        } else {
+            binding = push(null, null);
         }
         binding.boundByLibrary = true;
     }
 
-    private static void set(@Nullable ThreadBinding binding, @Nullable WeakReference<BranchScope> origin) {
-        CommonPoolTasks.onBind(binding == null ? null : binding.scope);
+    private ThreadBinding bind(@Nullable ThreadOrigin origin) {
+        set(this, origin);
+        return this;
+    }
+
+    private static void set(@Nullable ThreadBinding binding, @Nullable ThreadOrigin origin) {
+        OpenScopes.onBind(binding);
         if (binding == null) {
             CURRENT.remove();
         } else {
@@ -124,6 +150,15 @@ public final class ThreadBinding implements BranchScope.Binding {
         } else {
             STARTED_IN.set(origin);
         }
+    }
+
+    @Nullable
+    BranchScope scope() {
+        return scope;
+    }
+
+    boolean isInsideScope() {
+        return insideScope;
     }
 
     @Override

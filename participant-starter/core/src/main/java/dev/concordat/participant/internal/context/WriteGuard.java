@@ -5,13 +5,19 @@ import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects writes and locks in read-only scopes and on stray threads. The API's exceptions are passed in as constructors,
  * because the API depends on this package. */
 public record WriteGuard<E extends RuntimeException>(
-        ExceptionFactory<E> readOnlyWrite, BiFunction<TransactionId, String, E> strayThread) {
+        ExceptionFactory<E> readOnlyWrite, StrayThreadFactory<E> strayThread) {
+
+    private static final CallSites SITES = new CallSites(List.of());
+
+    /** Creates the exception for the work of a stray thread. */
+    public interface StrayThreadFactory<E> {
+        E create(TransactionId transaction, String thread, String callSite);
+    }
 
     /** Creates the exception for a rejected write. */
     public interface ExceptionFactory<E> {
@@ -25,7 +31,7 @@ public record WriteGuard<E extends RuntimeException>(
             if (scope.isReadOnly()) {
                 throw rejectWrite(scope, "thread '" + thread + "' tried to write", null);
             }
-            E refused = strayThread.apply(scope.transaction(), thread);
+            E refused = strayThread.create(scope.transaction(), thread, SITES.find());
             scope.branches().setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
             throw refused;
         });

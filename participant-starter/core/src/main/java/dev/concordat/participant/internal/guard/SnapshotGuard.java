@@ -4,10 +4,14 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.SnapshotUnavailableException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.CommonPoolTasks;
+import dev.concordat.participant.internal.context.OpenScopes;
+import dev.concordat.participant.internal.context.RunningTask;
+import dev.concordat.participant.internal.context.TaskDeclaration;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.protocol.AbortHeader;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import org.jspecify.annotations.Nullable;
 
 /** Fails consistent reads. A failure is recorded in the scope, so it reaches the initiator even if the application catches it. */
@@ -34,14 +38,25 @@ public final class SnapshotGuard {
 
     /** Fails the reads that may have submitted this thread's task to the common pool without their context. The task continues. */
     public static void failSubmittersOfTask() {
-        CommonPoolTasks.forEachSubmitter(
-                (scope, type) -> scope.branches()
-                        .setGlobalRollbackOnly(
-                                new AbortCause(
-                                        AbortHeader.NOT_IN_SNAPSHOT,
-                                        "a task of " + type
-                                                + " in the common pool has no transaction context, so it read current data."
-                                                + " Use GlobalTransactionContext.wrap(...), or outside(...) if it is not part of the read")));
+        if (ForkJoinPool.commonPool().equals(ForkJoinTask.getPool()) && !ThreadBinding.hasContext()) {
+            failSubmitters();
+        }
+    }
+
+    /** Fails the reads that are executing the class which declares this thread's task. */
+    static void failSubmitters() {
+        TaskDeclaration task = OpenScopes.isAnyReading() ? RunningTask.inspect().declaration() : null;
+        if (task == null) {
+            return;
+        }
+        AbortCause cause = new AbortCause(
+                AbortHeader.NOT_IN_SNAPSHOT,
+                "a task of " + task.className()
+                        + " in the common pool or another pool has no transaction context, so it read current data."
+                        + " Use GlobalTransactionContext.wrap(...), or outside(...) if it is not part of the read");
+        OpenScopes.submittersOf(
+                        task.anywhereInClass(), scope -> scope.snapshot().isPresent())
+                .forEach(scope -> scope.branches().setGlobalRollbackOnly(cause));
     }
 
     /** Rejects a statement or call that comes after the end of the read or its timeout. */

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -33,7 +34,8 @@ public record IncomingCalls(
         TransactionLocks locks,
         String instance,
         HolderLocator holderLocator,
-        Consumer<BranchScope> sagas) {
+        Consumer<BranchScope> sagas,
+        ScopePolicy policy) {
 
     /** Creates the calls of a single instance with one cluster and no locks. */
     public IncomingCalls(
@@ -48,7 +50,8 @@ public record IncomingCalls(
                 HolderLocator.NONE,
                 scope -> {
                     throw new IllegalStateException("A saga needs coordinators");
-                });
+                },
+                ScopePolicy.DEFAULT);
     }
 
     /** Parses the value of {@link TransactionHeader#NAME}. */
@@ -70,6 +73,7 @@ public record IncomingCalls(
                 .map(snapshot -> BranchScope.ofSnapshot(snapshot, System::nanoTime))
                 .orElseGet(
                         () -> BranchScope.readOnly(ReadOnlyHeader.parse(marker).timeLeft(), System::nanoTime));
+        scope.setPolicy(policy, false);
         return new IncomingCall(scope, Withdrawal.NONE, true);
     }
 
@@ -88,6 +92,7 @@ public record IncomingCalls(
         BranchRegistry registry = BranchRegistry.ofCall(header.branch(), participant);
         BranchScope scope = new BranchScope(
                 header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
+        scope.setPolicy(policy, false);
         scope.locks().setProvider(locks);
         if (header.saga()) {
             sagas.accept(scope);

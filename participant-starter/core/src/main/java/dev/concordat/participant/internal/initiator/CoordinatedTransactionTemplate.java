@@ -9,8 +9,11 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.RunningTasks;
 import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.saga.Sagas;
 import java.util.List;
@@ -28,6 +31,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private final LocalTransactionSuspender suspender;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private volatile OnePhaseCommits onePhase = OnePhaseCommits.disabled();
+    private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
+    private volatile ContextlessWork contextless = ContextlessWork.lenient();
     private volatile SnapshotReader snapshots;
     private volatile @Nullable KeyedTransactions keyedTransactions;
 
@@ -52,6 +57,13 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.initiator = new Initiator(clusters, settings, incomplete, ownBranches);
         this.snapshots = new SnapshotReader(clusters, settings.timeout(), () -> null);
         this.suspender = new LocalTransactionSuspender(managers);
+    }
+
+    /** Sets how work that may leave a transaction is handled, and returns this template. */
+    public CoordinatedTransactionTemplate withPolicy(ScopePolicy settings, ContextlessWork guard) {
+        policy = settings;
+        contextless = guard;
+        return this;
     }
 
     /** Sets the reader of snapshots, and returns this template. */
@@ -95,7 +107,9 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         KeyedTransactions.requireOwnTransaction(options, active);
         return switch (options.propagation()) {
             case REQUIRED -> active ? join(options, callback) : beginUnlessStray(options, callback);
-            case REQUIRES_NEW -> runSuspended(() -> begin(options, callback));
+            case REQUIRES_NEW ->
+                runSuspended(() -> begin(
+                        options, withPolicy(callback, RunningTasks.source().isSubmitted())));
             case SUPPORTS -> active ? join(options, callback) : callback.execute(null);
             case MANDATORY -> {
                 if (!active) {
@@ -132,8 +146,15 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** A thread that was started in a transaction without its context must not begin another one by mistake. */
     private <T extends @Nullable Object, E extends Throwable> T beginUnlessStray(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        Guards.WRITES.rejectStrayThread();
-        return begin(options, callback);
+        return begin(options, withPolicy(callback, contextless.checkBegin()));
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> GlobalTransactionCallback<T, E> withPolicy(
+            GlobalTransactionCallback<T, E> callback, boolean inSubmittedTask) {
+        return transaction -> {
+            BranchScope.current().ifPresent(scope -> scope.setPolicy(policy, inSubmittedTask));
+            return callback.execute(transaction);
+        };
     }
 
     /** Work that runs while the current global and local transactions are suspended. */

@@ -64,6 +64,15 @@ public enum ParticipantMetric implements MeterDocumentation {
             return new KeyName[] {() -> "outcome"};
         }
     },
+    CONTEXTLESS_WORK(
+            "concordat.contextless.work",
+            "Writes and calls of tasks without a transaction context: rejected in strict mode, and otherwise counted while a global transaction is open",
+            null) {
+        @Override
+        public Meter.Type getType() {
+            return Meter.Type.COUNTER;
+        }
+    },
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
             "Committed transactions whose method returned before this participant had confirmed the commit",

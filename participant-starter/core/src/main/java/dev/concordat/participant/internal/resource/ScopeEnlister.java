@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
@@ -22,6 +23,7 @@ public final class ScopeEnlister implements Enlister {
     private final Predicate<String> registered;
     private final Function<BranchScope, @Nullable String> admission;
     private final boolean omitsDefaultCluster;
+    private final ContextlessWork contextless;
 
     /**
      * Creates an enlister.
@@ -34,6 +36,16 @@ public final class ScopeEnlister implements Enlister {
             Predicate<String> registered,
             Function<BranchScope, @Nullable String> admission,
             boolean omitsDefaultCluster) {
+        this(registered, admission, omitsDefaultCluster, ContextlessWork.lenient());
+    }
+
+    /** Also takes the handling of tasks without a transaction context. */
+    public ScopeEnlister(
+            Predicate<String> registered,
+            Function<BranchScope, @Nullable String> admission,
+            boolean omitsDefaultCluster,
+            ContextlessWork contextless) {
+        this.contextless = contextless;
         this.registered = registered;
         this.admission = admission;
         this.omitsDefaultCluster = omitsDefaultCluster;
@@ -43,7 +55,7 @@ public final class ScopeEnlister implements Enlister {
     public Optional<Enlistment> enlist(ParticipantResource resource, String operation) {
         BranchScope scope = BranchScope.current().orElse(null);
         if (scope == null) {
-            Guards.WRITES.rejectStrayThread();
+            contextless.check("work in the resource '" + resource.name() + "'");
             return Optional.empty();
         }
         if (scope.isReadOnly()) {

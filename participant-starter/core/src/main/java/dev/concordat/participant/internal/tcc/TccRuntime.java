@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
-import dev.concordat.participant.internal.guard.Guards;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -40,6 +40,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final TccHandlers handlers;
     private final Supplier<@Nullable ParticipantComponents> components;
     private final TccResources resources;
+    private final Supplier<ContextlessWork> contextless;
     private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable BackgroundWork purge;
 
@@ -73,6 +74,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     public TccRuntime(
             ApplicationContext context, TccMethods methods, Supplier<@Nullable ParticipantComponents> components) {
         this.methods = methods;
+        this.contextless = SingletonSupplier.of(
+                () -> context.getBeanProvider(ContextlessWork.class).getIfAvailable(ContextlessWork::lenient))::obtain;
         // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
         this.managers = new TccManagers(
                 context.getAutowireCapableBeanFactory() instanceof ListableBeanFactory factory ? factory : context);
@@ -90,7 +93,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     @Nullable
     Object invoke(TccMethod method, MethodInvocation call) throws Throwable {
         if (BranchScope.current().isEmpty()) {
-            Guards.WRITES.rejectStrayThread();
+            contextless.get().check("the try of a TCC branch");
             return LocalTcc.run(method, managers.of(method), call);
         }
         TccRouter router = resources.register(method, participant(method));

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.Handover;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -65,8 +66,12 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+            if (!(call instanceof ProxyMethodInvocation invocation)) {
+                return call.proceed();
+            }
             Optional<ContextSnapshot> captured = ContextSnapshot.capture();
-            if (captured.isEmpty() || !(call instanceof ProxyMethodInvocation invocation)) {
+            if (captured.isEmpty()) {
+                invocation.setUserAttribute(SNAPSHOT_ATTRIBUTE, Handover.capture());
                 return call.proceed();
             }
             invocation.setUserAttribute(SNAPSHOT_ATTRIBUTE, captured.get());
@@ -96,6 +101,14 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
             Object attribute = call instanceof ProxyMethodInvocation invocation
                     ? invocation.getUserAttribute(SNAPSHOT_ATTRIBUTE)
                     : null;
+            if (attribute instanceof Handover handover) {
+                BranchScope.Binding binding = handover.begin();
+                try {
+                    return call.proceed();
+                } finally {
+                    binding.close();
+                }
+            }
             if (!(attribute instanceof ContextSnapshot snapshot)) {
                 return call.proceed();
             }

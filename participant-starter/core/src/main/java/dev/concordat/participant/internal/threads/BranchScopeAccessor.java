@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes the transaction context to Micrometer's context propagation, with which the auto-configuration registers it.
- * Reactor (with {@code spring.reactor.context-propagation=auto}) and other libraries that capture contexts then
- * propagate it.
+ * Reactor and other libraries that capture contexts then propagate it.
  */
 public final class BranchScopeAccessor implements ThreadLocalAccessor<BranchScope> {
 
@@ -22,7 +21,7 @@ public final class BranchScopeAccessor implements ThreadLocalAccessor<BranchScop
 
     @Override
     public @Nullable BranchScope getValue() {
-        return BranchScope.current().orElse(null);
+        return ThreadBinding.propagatedScope();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.Handover;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,13 +62,11 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
         /** An open breaker or a full pool never starts the work, and the decision must not wait for it then. */
         private static <T> T runWithContext(Supplier<T> work, Function<Supplier<T>, T> breaker) {
             Optional<ContextSnapshot> captured = ContextSnapshot.capture();
-            if (captured.isEmpty()) {
-                return breaker.apply(work);
-            }
-            ContextSnapshot snapshot = captured.get();
+            Supplier<BranchScope.Binding> context =
+                    captured.isPresent() ? captured.get()::beginTask : Handover.capture()::begin;
             try {
                 return breaker.apply(() -> {
-                    BranchScope.Binding binding = snapshot.beginTask();
+                    BranchScope.Binding binding = context.get();
                     try {
                         return work.get();
                     } finally {
@@ -75,7 +74,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
                     }
                 });
             } finally {
-                snapshot.drop();
+                captured.ifPresent(ContextSnapshot::drop);
             }
         }
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,13 +74,17 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void taskIsNotWrappedOutsideAScope() {
+    void taskFromOutsideAScopeDoesNotInheritTheOriginOfItsThread() throws Exception {
         BranchScope.Binding outside = BranchScope.bindNone();
-        Runnable work = () -> {};
-
-        assertThat(PropagatingExecutor.wrapScheduled(work)).isSameAs(work);
-        assertThat(PropagatingExecutor.wrap(work)).isSameAs(work);
+        FutureTask<Optional<BranchScope>> task = new FutureTask<>(ThreadBinding::strayThreadOrigin);
+        FutureTask<Optional<BranchScope>> scheduled = new FutureTask<>(ThreadBinding::strayThreadOrigin);
+        List<Runnable> wrapped = List.of(PropagatingExecutor.wrap(task), PropagatingExecutor.wrapScheduled(scheduled));
         outside.close();
+
+        wrapped.forEach(work -> new Thread(work).start());
+
+        assertThat(task.get()).isEmpty();
+        assertThat(scheduled.get()).isEmpty();
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
-/** Warns about sends that bypass the outbox inside a global transaction, once per call site. Thread-safe. */
+/** Warns about sends that bypass the outbox inside a global transaction, once per call site. Strict mode rejects them. Thread-safe. */
 public final class DirectSends {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectSends.class);
@@ -48,6 +48,11 @@ public final class DirectSends {
     }
 
     private void warn(String client, String caller) {
+        if (BranchScope.current().filter(scope -> scope.policy().strict()).isPresent()) {
+            throw Outbox.refusal("concordat.strict=true rejects " + client + " on '" + bean + "' at " + caller
+                    + ", because its messages would bypass the outbox. Send through a KafkaTemplate, RabbitTemplate or"
+                    + " JmsTemplate bean, or opt out with GlobalTransactionContext.outside(...)");
+        }
         if (callers.add(caller)) {
             LOG.warn(
                     "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.BranchId;
 import io.micrometer.observation.Observation;
@@ -31,6 +32,7 @@ public final class Outbox {
     private final AtomicBoolean warnedOfUntracked = new AtomicBoolean();
     private final Supplier<HeldBranches> held;
     private final Supplier<ObservationRegistry> observations;
+    private final Supplier<ContextlessWork> contextless;
     private final long maxBytes;
     private final Map<BranchScope, ScopeMessages> scopes = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -42,7 +44,12 @@ public final class Outbox {
     }
 
     /** Creates an outbox for messages of at most {@code maxBytes}. */
-    public Outbox(Supplier<HeldBranches> held, Supplier<ObservationRegistry> observations, long maxBytes) {
+    public Outbox(
+            Supplier<HeldBranches> held,
+            Supplier<ObservationRegistry> observations,
+            Supplier<ContextlessWork> contextless,
+            long maxBytes) {
+        this.contextless = contextless;
         this.held = held;
         this.observations = observations;
         this.maxBytes = maxBytes;
@@ -53,11 +60,11 @@ public final class Outbox {
      *
      * @throws dev.concordat.participant.StrayThreadException on a thread that was started in a transaction without its context
      */
-    public static boolean applies() {
+    public boolean applies() {
         if (BranchScope.current().isPresent()) {
             return true;
         }
-        Guards.WRITES.rejectStrayThread();
+        contextless.get().check("a message");
         return false;
     }
 
@@ -120,6 +127,13 @@ public final class Outbox {
         if (transaction != null && transaction.connection() == null) {
             // Its messages become a branch of their own after the local commit.
             scope.branches().requireTwoPhaseCommit();
+        }
+        if (transaction == null
+                && SendingTransaction.isUntracked()
+                && scope.policy().strict()) {
+            throw refusal(
+                    "concordat.strict=true rejects a message under a JmsTransactionManager or RabbitTransactionManager"
+                            + " that is not a bean, because that manager's rollback would not withhold it. Declare the manager as a bean");
         }
         if (transaction == null && SendingTransaction.isUntracked() && !warnedOfUntracked.getAndSet(true)) {
             LOG.warn(

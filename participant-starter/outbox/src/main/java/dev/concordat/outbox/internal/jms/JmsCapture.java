@@ -47,7 +47,9 @@ final class JmsCapture implements MethodInterceptor {
         String method = call.getMethod().getName();
         // A JmsClient copies the template through its getters, for each destination.
         if (!CAPTURED.contains(method)
-                || !(method.startsWith("get") ? BranchScope.current().isPresent() : Outbox.applies())) {
+                || !(method.startsWith("get")
+                        ? BranchScope.current().isPresent()
+                        : connections.outbox().applies())) {
             return call.proceed();
         }
         if (method.equals("sendAndReceive")) {

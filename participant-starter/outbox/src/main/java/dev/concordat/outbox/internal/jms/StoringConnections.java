@@ -43,6 +43,10 @@ final class StoringConnections {
         this.outbox = outbox;
     }
 
+    Outbox outbox() {
+        return outbox;
+    }
+
     ConnectionFactory factory() {
         return implement(ConnectionFactory.class, (method, arguments) -> {
             if (BranchScope.current().isEmpty()) {

@@ -68,7 +68,7 @@ public final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V>, Ou
         AtomicReference<@Nullable BrokerTransaction> transaction = new AtomicReference<>();
         return (Producer<K, V>) Proxy.newProxyInstance(
                 Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (self, method, arguments) -> {
-                    if (method.getName().equals("send") && Outbox.applies()) {
+                    if (method.getName().equals("send") && outbox.applies()) {
                         return store(
                                 transaction.get(),
                                 encoder.obtain(),

@@ -56,7 +56,7 @@ public final class RabbitCapture implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         adoptConnectionFactory(((ProxyMethodInvocation) call).getProxy());
         String method = call.getMethod().getName();
-        if (method.equals("doSend") && Outbox.applies()) {
+        if (method.equals("doSend") && outbox.applies()) {
             if (call.getArguments()[3] instanceof Message request
                     && Address.AMQ_RABBITMQ_REPLY_TO.equals(
                             request.getMessageProperties().getReplyTo())) {
@@ -64,11 +64,11 @@ public final class RabbitCapture implements MethodInterceptor {
             }
             call.getArguments()[0] = storingChannel();
         }
-        if (SENDS.contains(method) && Outbox.applies()) {
+        if (SENDS.contains(method) && outbox.applies()) {
             send(call.getMethod().getParameterTypes(), call.getArguments());
             return null;
         }
-        if (NEEDS_BROKER.matcher(method).matches() && Outbox.applies()) {
+        if (NEEDS_BROKER.matcher(method).matches() && outbox.applies()) {
             throw Outbox.unsupported("RabbitTemplate." + method);
         }
         return call.proceed();

@@ -40,13 +40,13 @@ public final class RabbitPostProcessor extends TemplatePostProcessor<RabbitTempl
     }
 
     /** Rejects a request with direct reply-to before it has reserved a consumer, which a failed send would leak. */
-    private static AsyncRabbitTemplate rejectRequests(AsyncRabbitTemplate async) {
+    private AsyncRabbitTemplate rejectRequests(AsyncRabbitTemplate async) {
         if (Fields.read(async, "directReplyToContainer") == null || !AopUtils.isAopProxy(async.getRabbitTemplate())) {
             return async;
         }
         return proxy(async, call -> {
             String method = call.getMethod().getName();
-            if (method.contains("AndReceive") && Outbox.applies()) {
+            if (method.contains("AndReceive") && beans.getBean(Outbox.class).applies()) {
                 throw Outbox.unsupported("AsyncRabbitTemplate." + method);
             }
             return call.proceed();

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Channels;
 import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.participant.internal.guard.StrictMode;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -82,6 +83,11 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
         ProducerMessageHandlerCustomizer<MessageHandler> capturing = (handler, destination) -> {
             application.configure(handler, destination);
             if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
+                if (beans.getBean(StrictMode.class).strict()) {
+                    throw new IllegalStateException("concordat.strict=true rejects the binding to '" + destination
+                            + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"
+                            + " without StreamBridge.setAsync");
+                }
                 LOG.warn(
                         "StreamBridge sends to this destination bypass the outbox, and are published even if a global transaction aborts."
                                 + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, binder={}, destination={}",

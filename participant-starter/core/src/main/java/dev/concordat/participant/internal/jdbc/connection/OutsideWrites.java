@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,12 +35,19 @@ public final class OutsideWrites {
 
     private final Mode mode;
     private final CallSites sites;
+    private final ContextlessWork contextless;
     private final ExpiringCache<String, Boolean> warned;
     private final ExpiringCache<String, Long> commitCounts;
     private volatile boolean ready;
 
     /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
     public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos) {
+        this(mode, sites, nanos, ContextlessWork.lenient());
+    }
+
+    /** Also takes the handling of tasks without a transaction context. */
+    public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos, ContextlessWork contextless) {
+        this.contextless = contextless;
         this.mode = mode;
         this.sites = sites;
         this.warned = new ExpiringCache<>(MAX_SITES, LOG_INTERVAL, nanos);
@@ -54,6 +62,10 @@ public final class OutsideWrites {
     /** Starts applying the policy. */
     public void onApplicationReady() {
         ready = true;
+    }
+
+    ContextlessWork contextless() {
+        return contextless;
     }
 
     /** Whether the session has to be read-only. */

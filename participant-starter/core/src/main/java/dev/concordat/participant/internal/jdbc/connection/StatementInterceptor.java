@@ -17,6 +17,7 @@ final class StatementInterceptor {
     private final ConnectionTransaction transaction;
     private final SessionGuard guard;
     private final UnenlistedWork unenlisted;
+    private @Nullable String lastSql;
 
     StatementInterceptor(ConnectionTransaction transaction, SessionGuard guard, UnenlistedWork unenlisted) {
         this.transaction = transaction;
@@ -26,6 +27,7 @@ final class StatementInterceptor {
 
     /** Enlists or guards the connection; {@code sql} is the statement's text, if known. */
     void beforeOperation(@Nullable String sql) throws SQLException {
+        lastSql = sql;
         transaction.beforeOperation(sql);
     }
 
@@ -67,7 +69,7 @@ final class StatementInterceptor {
         LocalBranch current = transaction.branch();
         if (current == null) {
             transaction.snapshot().onStatementSuccess();
-            unenlisted.onStatementSuccess(written);
+            unenlisted.onStatementSuccess(written, lastSql);
             return;
         }
         current.afterStatement();

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ThreadBinding;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Applies the rules for one connection's statements that belong to no branch, inside a global transaction or outside. */
 final class UnenlistedWork {
 
+    private static final String WRITE = "a write";
+
     private final SessionGuard guard;
     private final BranchEnlistment enlistment;
 
@@ -20,25 +23,47 @@ final class UnenlistedWork {
 
     private boolean hasWritten;
 
+    /** The thread for which {@link #contextless} was determined. A connection serves one task, so once is enough. */
+    private @Nullable Thread inspectedThread;
+
+    private boolean contextless;
+
     UnenlistedWork(SessionGuard guard, BranchEnlistment enlistment) {
         this.guard = guard;
         this.enlistment = enlistment;
     }
 
     /**
-     * Allows writes, unless the service may write only in global transactions, or the thread was started in a global
-     * transaction but has no transaction context.
+     * Allows writes, unless the service may write only in global transactions, or the thread's task may have left
+     * one: it was started in a global transaction without the context, or strict mode finds it without one.
      */
     void applyWritePolicy() throws SQLException {
         if (BranchScope.current().isPresent()
                 || !(enlistment.outsideWrites().areRefused()
-                        || ThreadBinding.strayThreadOrigin().isPresent())) {
+                        || ThreadBinding.strayThreadOrigin().isPresent()
+                        || (contextlessWork().isStrict() && isContextless()))) {
             guard.disable();
         } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
             guard.enable();
         } else {
             guard.enableForTransaction();
         }
+    }
+
+    private ContextlessWork contextlessWork() {
+        return enlistment.outsideWrites().contextless();
+    }
+
+    private boolean isContextless() {
+        if (!contextlessWork().isPossible()) {
+            return false;
+        }
+        if (!Thread.currentThread().equals(inspectedThread)) {
+            inspectedThread = Thread.currentThread();
+            contextless = contextlessWork().isDetected()
+                    && !enlistment.independentPackages().isCaller();
+        }
+        return contextless;
     }
 
     /** Prevents an auto-commit statement in a global transaction from writing; {@code sql} is its text, if known. */
@@ -66,18 +91,30 @@ final class UnenlistedWork {
         guard.enableForTransaction();
     }
 
-    /** Called after a statement has succeeded. */
-    void onStatementSuccess(boolean written) {
+    /** Called after a statement has succeeded; {@code sql} is its text, if known. */
+    void onStatementSuccess(boolean written, @Nullable String sql) throws SQLException {
         if (autoCommitScope != null && guard.wasDisabledExternally()) {
             autoCommitScope
                     .branches()
                     .setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
             throw Refusals.autoCommitWrite(autoCommitScope.transaction(), null);
         }
-        if (written && BranchScope.current().isEmpty()) {
+        if (warnsOfContextlessWrite()
+                && (written
+                        || (sql != null
+                                && guard.connection().getAutoCommit()
+                                && !guard.driver().rules().traits(sql).likelyReadOnly()))) {
+            hasWritten = true;
+            contextlessWork().report(WRITE, null);
+        } else if (written && BranchScope.current().isEmpty()) {
             hasWritten = true;
             enlistment.outsideWrites().onWrite();
         }
+    }
+
+    /** In strict mode the server has rejected every write. */
+    private boolean warnsOfContextlessWrite() {
+        return !contextlessWork().isStrict() && isContextless();
     }
 
     /** Called after a statement has failed; returns the exception to throw. */
@@ -87,6 +124,9 @@ final class UnenlistedWork {
             return e;
         }
         Guards.WRITES.rejectStrayThread();
+        if (contextlessWork().isStrict() && isContextless()) {
+            contextlessWork().report(WRITE, e);
+        }
         Optional<BranchScope> readOnlyScope = BranchScope.current().filter(BranchScope::isReadOnly);
         if (readOnlyScope.isPresent()) {
             return Guards.WRITES.rejectWrite(readOnlyScope.get(), "a statement tried to write", e);
@@ -106,7 +146,13 @@ final class UnenlistedWork {
                 && BranchScope.current().isEmpty()
                 && driver.state() != DriverView.State.IDLE
                 && !driver.isReadOnly(guard.connection())) {
-            enlistment.outsideWrites().beforeCommit(guard.connection(), driver);
+            if (warnsOfContextlessWrite()
+                    && driver.state() == DriverView.State.OPEN
+                    && driver.hasWritten(guard.connection())) {
+                contextlessWork().report(WRITE, null);
+            } else {
+                enlistment.outsideWrites().beforeCommit(guard.connection(), driver);
+            }
         }
     }
 }

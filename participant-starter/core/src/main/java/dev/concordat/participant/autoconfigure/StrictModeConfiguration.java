@@ -1,0 +1,45 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.ScopePolicy;
+import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.guard.StrictMode;
+import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Configures the handling of work that may leave a transaction. These beans read the environment directly, because
+ * post-processors need them before properties can be bound.
+ */
+@Configuration(proxyBeanMethods = false)
+class StrictModeConfiguration {
+
+    static final String REACTOR_PROPAGATION = "spring.reactor.context-propagation";
+
+    @Bean
+    @ConditionalOnMissingBean
+    static ContextlessWork concordatContextlessWork(Environment environment, BeanFactory beans) {
+        boolean reactorPropagates = isAuto(environment, "auto")
+                && ClassUtils.isPresent("io.micrometer.context.ContextRegistry", ScopePolicy.class.getClassLoader());
+        List<String> applicationPackages =
+                AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+        return new ContextlessWork(StrictMode.of(environment), reactorPropagates, new CallSites(applicationPackages));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    static ScopePolicy concordatScopePolicy(Environment environment) {
+        boolean strict = StrictMode.of(environment).strict();
+        return new ScopePolicy(strict, isAuto(environment, strict ? "auto" : "limited"));
+    }
+
+    private static boolean isAuto(Environment environment, String byDefault) {
+        return environment.getProperty(REACTOR_PROPAGATION, byDefault).strip().equalsIgnoreCase("auto");
+    }
+}

@@ -1,0 +1,45 @@
+package dev.concordat.participant.internal.context;
+
+import dev.concordat.participant.internal.context.RunningTask.Source;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches which threads run work of their own, because a stack walk costs a tenth of a short local transaction. Such a
+ * thread may still run part of a parallel stream, so the process inspects these threads again, up to 100 times a second
+ * after a burst of 1,000. Threads that run submitted tasks are always inspected. Thread-safe.
+ */
+public final class RunningTasks {
+
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long BURST_NANOS = 1_000 * INTERVAL_NANOS;
+
+    private static final ThreadLocal<@Nullable Source> LAST = new ThreadLocal<>();
+    private static final AtomicLong NEXT_INSPECTION = new AtomicLong(System.nanoTime() - BURST_NANOS);
+
+    private RunningTasks() {}
+
+    /** Returns where the current thread's task comes from. */
+    public static Source source() {
+        Source last = LAST.get();
+        if (last != null && !last.isSubmitted() && !ForkJoinTask.inForkJoinPool() && !tryAcquireInspection()) {
+            return last;
+        }
+        RunningTask task = RunningTask.inspect();
+        // A pool that has run a submitted task may do so again, whatever it runs in between.
+        boolean shared = last == Source.EXECUTOR || last == Source.CLIENT;
+        if (!shared) {
+            LAST.set(task.source());
+        }
+        return task.source();
+    }
+
+    private static boolean tryAcquireInspection() {
+        long now = System.nanoTime();
+        long next = NEXT_INSPECTION.get();
+        return now - next >= 0
+                && NEXT_INSPECTION.compareAndSet(next, now - Math.min(now - next, BURST_NANOS) + INTERVAL_NANOS);
+    }
+}

@@ -1,0 +1,183 @@
+package dev.concordat.participant.internal.threads;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.ThreadBinding;
+import java.lang.StackWalker.StackFrame;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.CorePublisher;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.ParallelFlux;
+import reactor.util.context.Context;
+
+/**
+ * Decides whether a Reactor subscription that is made in a global transaction participates. Reactor itself adds the
+ * scope to the context of {@code block()}; this class handles the subscriptions that lack it.
+ */
+final class Subscriptions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    private static final Set<Class<?>> PUBLISHERS = Set.of(Mono.class, Flux.class, ParallelFlux.class);
+    private static final ExpiringCache<String, Boolean> WARNED =
+            new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
+
+    private Subscriptions() {}
+
+    /** Called for every subscription in the JVM, on the subscribing thread. */
+    static Publisher<Object> intercept(Publisher<Object> source) {
+        BranchScope scope = BranchScope.current().orElse(null);
+        if (scope == null || !(source instanceof CorePublisher<Object> publisher)) {
+            return source;
+        }
+        return new Flux<>() {
+            @Override
+            public void subscribe(CoreSubscriber<? super Object> subscriber) {
+                Subscriptions.subscribe(scope, publisher, subscriber);
+            }
+        };
+    }
+
+    private static void subscribe(BranchScope scope, CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
+        if (subscriber.currentContext().hasKey(BranchScope.CONTEXT_KEY)) {
+            forward(source, subscriber);
+            return;
+        }
+        Caller caller = Caller.find();
+        if (caller.waits()) {
+            forward(
+                    source,
+                    new Participant(subscriber, scope, ContextSnapshot.capture().orElse(null), false));
+        } else if (!scope.policy().joinsSubscriptions()) {
+            caller.application().ifPresent(Subscriptions::warn);
+            BranchScope.Binding hidden = ThreadBinding.pushHidden(scope);
+            try {
+                forward(source, subscriber);
+            } finally {
+                hidden.close();
+            }
+        } else if (caller.application().isPresent()) {
+            // Without strict mode the decision does not wait, because released programs have endless subscriptions.
+            ContextSnapshot task =
+                    scope.policy().strict() ? ContextSnapshot.capture().orElse(null) : null;
+            forward(source, new Participant(subscriber, scope, task, true));
+        } else {
+            forward(source, subscriber);
+        }
+    }
+
+    /** {@code Flux.from} restores the context for a publisher that is not Reactor's own, as Reactor would. */
+    private static void forward(CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
+        Flux.from(source).subscribe(subscriber);
+    }
+
+    private static void warn(StackFrame frame) {
+        String site = frame.toStackTraceElement().toString();
+        if (WARNED.putIfAbsent(site, true)) {
+            LOG.warn(
+                    "A global transaction calls subscribe() and does not wait, so the pipeline's work on other threads is"
+                            + " independent and not atomic. Call block(), set concordat.strict=true, or opt out with"
+                            + " GlobalTransactionContext.outside(...), at={}",
+                    site);
+        }
+    }
+
+    /**
+     * The code that subscribes.
+     *
+     * @param waits whether it blocks or gets a future
+     * @param application its frame; empty for an operator or a framework, whose subscriptions may outlive the transaction
+     */
+    private record Caller(boolean waits, Optional<StackFrame> application) {
+
+        static Caller find() {
+            return STACK.walk(stack -> {
+                var frames = stack.dropWhile(frame -> !PUBLISHERS.contains(frame.getDeclaringClass()))
+                        .iterator();
+                boolean waits = false;
+                while (frames.hasNext()) {
+                    StackFrame frame = frames.next();
+                    if (!PUBLISHERS.contains(frame.getDeclaringClass())) {
+                        return new Caller(
+                                waits, Optional.of(frame).filter(f -> !CallSites.isFramework(f.getDeclaringClass())));
+                    }
+                    waits |= frame.getMethodName().equals("toFuture")
+                            || frame.getMethodName().startsWith("block");
+                }
+                return new Caller(waits, Optional.empty());
+            });
+        }
+    }
+
+    /**
+     * Adds the scope to a subscriber's context.
+     *
+     * @param task makes the decision wait until the subscription ends; null if it does not wait
+     * @param unobserved whether no caller receives the pipeline's failure
+     */
+    private record Participant(
+            CoreSubscriber<Object> target,
+            BranchScope scope,
+            @Nullable ContextSnapshot task,
+            boolean unobserved) implements CoreSubscriber<Object> {
+
+        @Override
+        public Context currentContext() {
+            return target.currentContext().put(BranchScope.CONTEXT_KEY, scope);
+        }
+
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            target.onSubscribe(new Subscription() {
+                @Override
+                public void request(long count) {
+                    subscription.request(count);
+                }
+
+                @Override
+                public void cancel() {
+                    endAfter(subscription::cancel);
+                }
+            });
+        }
+
+        @Override
+        public void onNext(Object value) {
+            target.onNext(value);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            if (unobserved && task != null) {
+                task.onUncaughtFailure(failure);
+            }
+            endAfter(() -> target.onError(failure));
+        }
+
+        @Override
+        public void onComplete() {
+            endAfter(target::onComplete);
+        }
+
+        private void endAfter(Runnable signal) {
+            try {
+                signal.run();
+            } finally {
+                if (task != null) {
+                    task.drop();
+                }
+            }
+        }
+    }
+}
