@@ -294,6 +294,26 @@ tests:
       - eval_time: 2m
         alertname: ConcordatPreparedSlotsShort
         exp_alerts: []
+  - name: ConcordatWorkWithoutContext is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_contextless_work_total{job="concordat-service",instance="bank-a"}', values: '0x10 1x50'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatWorkWithoutContext
+        exp_alerts:
+          - exp_labels: {job: concordat-service, instance: bank-a, severity: warning}
+            exp_annotations:
+              summary: 'bank-a writes or calls a service from a task without a transaction context'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#work-has-no-transaction-context
+  - name: ConcordatWorkWithoutContext is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_contextless_work_total{job="concordat-service",instance="bank-a"}', values: '3x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatWorkWithoutContext
+        exp_alerts: []
   - name: ConcordatPreparedTransactionOld is raised
     interval: 5s
     input_series:

@@ -134,6 +134,13 @@ groups:
           summary: '{{ $labels.instance }} has had a transaction prepared for {{ $value | humanizeDuration }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-prepared-transaction-is-old
 
+      - alert: ConcordatWorkWithoutContext
+        expr: increase(concordat_contextless_work_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} writes or calls a service from a task without a transaction context'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#work-has-no-transaction-context
+
       - alert: ConcordatOutboxBacklogOld
         expr: concordat_outbox_backlog_age_seconds > 120
         for: 1m

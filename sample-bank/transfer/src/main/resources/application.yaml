@@ -42,6 +42,7 @@ management:
       probes:
         enabled: true
 concordat:
+  strict: true
   timeout: ${transfer.timeout:10s}
   # Stores a rejection under its Idempotency-Key without the coordinators. Transfers always use two phases.
   one-phase-commit: true

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.datasource.StrayDataSources;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -17,6 +18,6 @@ class StrayDataSourceAutoConfiguration {
 
     @Bean
     StrayDataSources concordatStrayDataSources(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new StrayDataSources(beans, Exclusions.of(environment));
+        return new StrayDataSources(beans, Exclusions.of(environment), StrictMode.of(environment));
     }
 }

@@ -9,4 +9,10 @@ package dev.concordat.participant.internal.context;
 public record ScopePolicy(boolean strict, boolean joinsSubscriptions) {
 
     public static final ScopePolicy DEFAULT = new ScopePolicy(false, false);
+
+    /** Whether the current thread is in a scope of an application in strict mode. */
+    public static boolean isStrictScope() {
+        BranchScope scope = ThreadBinding.currentScope();
+        return scope != null && scope.policy().strict();
+    }
 }

@@ -1,14 +1,12 @@
 package dev.concordat.participant.internal.grpc;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ThreadBinding;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
-import java.util.Optional;
 
 /**
- * Runs a call that belongs to no global transaction. gRPC's clients and servers share a thread pool, so its thread may
- * have been started by a call in some transaction, and its writes would be rejected as those of a stray thread.
+ * Runs a call that belongs to no global transaction. gRPC's clients and servers share a thread pool, so only a binding
+ * distinguishes the call from a client's callback without a stack walk.
  */
 public final class PlainCallListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
@@ -32,12 +30,11 @@ public final class PlainCallListener<Q> extends SimpleForwardingServerCallListen
     }
 
     private static void run(Runnable callback) {
-        Optional<BranchScope.Binding> binding =
-                ThreadBinding.strayThreadOrigin().map(origin -> BranchScope.bindNone());
+        BranchScope.Binding binding = BranchScope.current().isEmpty() ? BranchScope.bindNone() : () -> {};
         try {
             callback.run();
         } finally {
-            binding.ifPresent(BranchScope.Binding::close);
+            binding.close();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -48,7 +49,7 @@ public final class DirectSends {
     }
 
     private void warn(String client, String caller) {
-        if (BranchScope.current().filter(scope -> scope.policy().strict()).isPresent()) {
+        if (ScopePolicy.isStrictScope()) {
             throw Outbox.refusal("concordat.strict=true rejects " + client + " on '" + bean + "' at " + caller
                     + ", because its messages would bypass the outbox. Send through a KafkaTemplate, RabbitTemplate or"
                     + " JmsTemplate bean, or opt out with GlobalTransactionContext.outside(...)");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.protocol.CommitResult;
@@ -46,8 +47,13 @@ class StatementsIT {
         fixture.execute("create function tells(what text) returns text language plpgsql as"
                 + " 'begin perform pg_notify(''channel'', what); return what; end'");
         fixture.execute("create function passes_on(what text) returns text language sql as 'select tells(what)'");
+        fixture.execute("create function stores() returns oid language sql as 'select lo_creat(-1)'");
         fixture.execute("create procedure works(what text) language plpgsql as"
                 + " 'begin insert into note values (what); end'");
+    }
+
+    private static void makeStrict() {
+        BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
     }
 
     @BeforeEach
@@ -233,6 +239,39 @@ class StatementsIT {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL");
         assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
+    }
+
+    @Test
+    void strictModeDetectsANewTransactionOnTheDriversConnection() throws Exception {
+        fixture.inBranch(connection -> {
+            makeStrict();
+            JdbcFixture.execute(
+                    connection.unwrap(org.postgresql.core.BaseConnection.class), "insert into note values ('a')");
+        });
+        assertThat(fixture.prepared()).hasSize(1);
+
+        assertThatThrownBy(() -> fixture.inBranch(connection -> {
+                    makeStrict();
+                    Connection driver = connection.unwrap(org.postgresql.core.BaseConnection.class);
+                    JdbcFixture.execute(driver, "insert into note values ('b')");
+                    driver.commit();
+                    JdbcFixture.execute(driver, "insert into note values ('c')");
+                }))
+                .hasMessageContaining("was ended by SQL");
+        assertThat(fixture.branches().sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);
+    }
+
+    @Test
+    void strictModeRejectsAFunctionThatWritesLargeObjectsOutsideALocalTransaction() throws Exception {
+        BranchScope.Binding binding = fixture.begin();
+        try (Connection connection = fixture.connect()) {
+            makeStrict();
+            assertThatThrownBy(() -> JdbcFixture.execute(connection, "select stores()"))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasNoCause();
+        } finally {
+            binding.close();
+        }
     }
 
     @Test

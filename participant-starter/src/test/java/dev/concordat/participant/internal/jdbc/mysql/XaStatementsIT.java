@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -117,6 +120,27 @@ class XaStatementsIT {
         assertThatThrownBy(() -> fixture.branch(key, () -> {
                     fixture.write("a");
                     fixture.jdbc.execute(sql);
+                }))
+                .isInstanceOf(BranchRefusedException.class);
+
+        assertNothingHappenedAndThePoolWorks();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"call escapes()", "{call escapes()}", "select unlocks()"})
+    void routineCannotSwitchReadOnlyModeOffInStrictMode(String sql) {
+        fixture.plain.execute("create procedure if not exists escapes() begin set session transaction read write;"
+                + " insert into note (text) values ('p'); end");
+        fixture.plain.execute("create function if not exists unlocks() returns int deterministic"
+                + " begin set session transaction read write; return 1; end");
+
+        assertThatThrownBy(() -> outsideLocalTransaction(() -> {
+                    BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
+                    fixture.jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                        JdbcFixture.execute(connection, sql);
+                        JdbcFixture.execute(connection, "insert into note (text) values ('next')");
+                        return true;
+                    });
                 }))
                 .isInstanceOf(BranchRefusedException.class);
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.sql.SQLException;
@@ -25,8 +26,10 @@ public final class StrayDataSources implements SmartInitializingSingleton {
 
     private final ConfigurableListableBeanFactory beans;
     private final Exclusions exclusions;
+    private final StrictMode mode;
 
-    public StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions) {
+    public StrayDataSources(ConfigurableListableBeanFactory beans, Exclusions exclusions, StrictMode mode) {
+        this.mode = mode;
         this.beans = beans;
         this.exclusions = exclusions;
     }
@@ -57,11 +60,13 @@ public final class StrayDataSources implements SmartInitializingSingleton {
     }
 
     /** Detects a DataSource bean that was created before the starter's post-processor, and so was not wrapped. */
-    private static void checkBean(String name, DataSource dataSource) {
+    private void checkBean(String name, DataSource dataSource) {
         if (DataSourceChain.enlists(dataSource)) {
             return;
         }
-        if (EnlistmentStatus.isEmbedded(DataSourceChain.leaves(name, dataSource).values())) {
+        if (!mode.strict()
+                && EnlistmentStatus.isEmbedded(
+                        DataSourceChain.leaves(name, dataSource).values())) {
             LOG.warn(
                     "An embedded database was created before the starter could wrap it, so writes to it"
                             + " during global transactions are neither enlisted nor rejected, dataSource={}",
@@ -89,7 +94,7 @@ public final class StrayDataSources implements SmartInitializingSingleton {
                         || declared.contains(leaf.getValue())
                         || DataSourceChain.enlists(dataSource)
                         || excluded.contains(DataSourceChain.unwrapPool(leaf.getValue()));
-                if (!covered && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
+                if (!covered && !mode.strict() && EnlistmentStatus.isEmbedded(List.of(leaf.getValue()))) {
                     LOG.warn(
                             "A bean uses an embedded database that is not a bean, so writes to it during"
                                     + " global transactions are neither enlisted nor rejected, bean={}",

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -27,7 +28,8 @@ final class MySqlReadOnlySession implements ReadOnlySession {
 
     @Override
     public void enable() throws SQLException {
-        if (!enabled) {
+        // The server does not report that a stored function has switched the mode off.
+        if (!enabled || ScopePolicy.isStrictScope()) {
             send(connection, ON);
             enabled = true;
         }

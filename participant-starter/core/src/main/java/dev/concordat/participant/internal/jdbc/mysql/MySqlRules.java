@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -8,12 +10,17 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Caches the {@link MySqlTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class MySqlRules implements SqlRules {
 
     private static final int MAX_CACHED = 2_000;
     private static final Duration CACHE_TTL = Duration.ofHours(1);
+
+    /** Statements that run others, each of which may be a transaction of its own. */
+    private static final Pattern PROGRAM = Pattern.compile(
+            "(?is)(?:\\{\\s*|set\\s+statement\\b.*?\\bfor\\s+)?(?:call|execute|begin\\s+not|if|case|loop|while|repeat|for)\\b");
 
     private final ExpiringCache<String, MySqlTraits> cache =
             new ExpiringCache<>(MAX_CACHED, CACHE_TTL, System::nanoTime);
@@ -32,6 +39,15 @@ final class MySqlRules implements SqlRules {
         MySqlTraits traits = traits(sql);
         if (traits.mayEndReadOnly()) {
             throw Refusals.autoCommitWrite(transaction, null);
+        }
+        if (ScopePolicy.isStrictScope()
+                && SqlScanner.statements(sql).stream()
+                        .anyMatch(text -> PROGRAM.matcher(text).lookingAt())) {
+            throw new BranchRefusedException(
+                    transaction,
+                    "concordat.strict=true rejects a stored program outside a local transaction, because it could switch"
+                            + " read-only mode off and commit. Put @Transactional on the method",
+                    null);
         }
         if (traits.transactionCommand() != null) {
             throw Refusals.transactionCommand(transaction, traits.transactionCommand());

@@ -5,11 +5,16 @@ import java.util.regex.Pattern;
 /** Recognizes calls that write large objects, which a read-only transaction does not prevent before PostgreSQL 16. */
 final class LargeObjects {
 
-    private static final Pattern WRITE = Pattern.compile(
-            "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\"?\\s*\\(",
-            Pattern.CASE_INSENSITIVE);
+    private static final String NAMES = "\\b(?:lo_(?:create?|from_bytea|import|put|truncate(?:64)?|unlink)|lowrite)\\b";
+    private static final Pattern MENTION = Pattern.compile(NAMES, Pattern.CASE_INSENSITIVE);
+    private static final Pattern WRITE = Pattern.compile(NAMES + "\"?\\s*\\(", Pattern.CASE_INSENSITIVE);
 
     private LargeObjects() {}
+
+    /** Checks the definition of a function or view, which may be only a list of the names that it uses. */
+    static boolean areMentionedIn(String definition) {
+        return MENTION.matcher(definition).find();
+    }
 
     /** Checks only the SQL text, so a call inside a stored function is not detected. */
     static boolean areWrittenBy(String sql) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
@@ -41,6 +42,10 @@ final class PostgresBranch implements OpenBranch {
     private boolean executed;
     private boolean wasOpen;
     private boolean unwrapped;
+
+    /** Identifies the transaction that was open when the application got the driver's connection, in strict mode. */
+    private @Nullable String unwrappedIn;
+
     private boolean maySetLockTimeout;
     private boolean likelyReadOnly = true;
 
@@ -105,6 +110,9 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public void onUnwrap() {
+        if (unwrappedIn == null && ScopePolicy.isStrictScope()) {
+            unwrappedIn = driver.transactionStart();
+        }
         unwrapped = true;
         statementWait.onUnwrap();
     }
@@ -145,6 +153,11 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public boolean needsPrepare(Connection connection, Duration timeLeft, VoteContext context) throws SQLException {
+        if (unwrappedIn != null
+                && driver.state() == DriverView.State.OPEN
+                && !unwrappedIn.equals(driver.transactionStart())) {
+            throw context.onEndedExternally();
+        }
         if (written) {
             return true;
         }

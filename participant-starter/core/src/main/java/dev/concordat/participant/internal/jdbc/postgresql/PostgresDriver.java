@@ -52,6 +52,21 @@ final class PostgresDriver implements DriverView {
         }
     }
 
+    /** Returns a value that identifies the session's open transaction; null if the session cannot be queried. */
+    @Nullable
+    String transactionStart() {
+        if (driver == null || state() == State.FAILED) {
+            return null;
+        }
+        try (Statement statement = driver.connection.createStatement();
+                ResultSet row = statement.executeQuery("select extract(epoch from pg_catalog.now())::text")) {
+            return row.next() ? row.getString(1) : null;
+        } catch (SQLException broken) {
+            // The branch's next statement or its vote reports the failure.
+            return null;
+        }
+    }
+
     @Override
     public ReadOnlySession readOnlySession(Connection connection) {
         return new PostgresReadOnlySession(connection, this);

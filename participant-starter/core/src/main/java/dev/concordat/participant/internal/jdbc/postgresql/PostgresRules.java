@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
@@ -39,7 +40,10 @@ final class PostgresRules implements SqlRules {
     @Override
     public void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases) {
         PostgresTraits traits = traits(sql);
-        if (PostgresTraits.mayEndReadOnly(sql) || LargeObjects.areWrittenBy(sql)) {
+        if (PostgresTraits.mayEndReadOnly(sql)
+                || LargeObjects.areWrittenBy(sql)
+                || (ScopePolicy.isStrictScope()
+                        && databases.get().stream().anyMatch(database -> database.mayWriteWhileReadOnly(sql)))) {
             throw Refusals.autoCommitWrite(transaction, null);
         }
         if (traits.transactionCommand() != null) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariConfig;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -35,7 +36,8 @@ class StrayDataSourcesTest {
             new DriverManagerDataSource("jdbc:postgresql://" + ClosedPort.ADDRESS + "/nowhere");
 
     private void check(String... excluded) {
-        new StrayDataSources(beans, new Exclusions(null, Set.of(excluded))).afterSingletonsInstantiated();
+        new StrayDataSources(beans, new Exclusions(null, Set.of(excluded)), StrictMode.OFF)
+                .afterSingletonsInstantiated();
     }
 
     @Test

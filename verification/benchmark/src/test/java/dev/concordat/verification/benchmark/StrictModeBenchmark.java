@@ -1,0 +1,132 @@
+package dev.concordat.verification.benchmark;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.guard.StrictMode;
+import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.threads.BranchScopeAccessor;
+import dev.concordat.participant.internal.threads.ReactorPropagation;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import io.micrometer.context.ContextRegistry;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
+
+/**
+ * Measures what strict mode adds to a local transaction, and Reactor's context propagation to a pipeline, in CPU time of the
+ * calling thread. Short rounds with and without alternate, and the result is the median of their ratios.
+ */
+class StrictModeBenchmark {
+
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("benchmark.warm", 20));
+    private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("benchmark.seconds", 20));
+
+    private final Report report = new Report("strict-mode");
+
+    @Test
+    void localTransaction() {
+        Database database = PostgresServer.shared().createDatabase();
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(database.url());
+            pool.setUsername(database.user());
+            pool.setPassword(database.password());
+            pool.setConnectionInitSql("set synchronous_commit = off");
+            new JdbcTemplate(pool).execute("create table entry (amount int)");
+            Runnable lenient = insert(pool, StrictMode.OFF);
+            Runnable strict = insert(pool, StrictMode.ON);
+
+            compare("Local transaction in strict mode", () -> micros(lenient, 100), () -> micros(strict, 100), 1);
+        }
+    }
+
+    private static Runnable insert(DataSource pool, StrictMode mode) {
+        CallSites sites = new CallSites(List.of());
+        OutsideWrites writes = new OutsideWrites(
+                OutsideWrites.Mode.ALLOW, sites, System::nanoTime, new ContextlessWork(mode, true, sites));
+        DataSource enlisting =
+                new EnlistingDataSource(pool, new BranchEnlistment(unused(), unused(), unused(), () -> writes));
+        JdbcTemplate jdbc = new JdbcTemplate(enlisting);
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(enlisting));
+        return () -> local.executeWithoutResult(status -> jdbc.update("insert into entry values (?)", 1));
+    }
+
+    private static <T> Supplier<T> unused() {
+        return () -> {
+            throw new IllegalStateException("Only a global transaction needs this");
+        };
+    }
+
+    @Test
+    void reactorPipeline() {
+        ContextRegistry.getInstance().registerThreadLocalAccessor(new BranchScopeAccessor());
+        Runnable pipeline = () -> Mono.<Integer>create(sink -> sink.success(1))
+                .map(number -> number + 1)
+                .flatMap(number -> Mono.<Integer>create(sink -> sink.success(number)))
+                .contextWrite(context -> context.put("key", "value"))
+                .block();
+
+        DoubleSupplier propagating = () -> {
+            ReactorPropagation propagation = new ReactorPropagation();
+            propagation.postProcessBeanFactory(new DefaultListableBeanFactory());
+            try {
+                return micros(pipeline, 10_000);
+            } finally {
+                propagation.destroy();
+            }
+        };
+        compare("Pipeline with context propagation", () -> micros(pipeline, 10_000), propagating, 4);
+    }
+
+    private void compare(String name, DoubleSupplier without, DoubleSupplier with, int shorter) {
+        rounds(without, with, WARM_UP.dividedBy(shorter));
+        List<Round> rounds = rounds(without, with, LENGTH.dividedBy(shorter));
+        report.add("%s: %.2f us instead of %.2f us, median ratio %.4f in %d rounds"
+                .formatted(
+                        name,
+                        median(rounds.stream().mapToDouble(Round::with)),
+                        median(rounds.stream().mapToDouble(Round::without)),
+                        median(rounds.stream().mapToDouble(round -> round.with() / round.without())),
+                        rounds.size()));
+    }
+
+    private record Round(double without, double with) {}
+
+    private static List<Round> rounds(DoubleSupplier without, DoubleSupplier with, Duration length) {
+        List<Round> rounds = new ArrayList<>();
+        long end = System.nanoTime() + length.toNanos();
+        while (System.nanoTime() - end < 0) {
+            double before = without.getAsDouble();
+            double measured = with.getAsDouble() + with.getAsDouble();
+            rounds.add(new Round((before + without.getAsDouble()) / 2, measured / 2));
+        }
+        return rounds;
+    }
+
+    private static double micros(Runnable work, int times) {
+        long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        for (int i = 0; i < times; i++) {
+            work.run();
+        }
+        return (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start) / 1e3 / times;
+    }
+
+    private static double median(DoubleStream values) {
+        double[] sorted = values.sorted().toArray();
+        return sorted[sorted.length / 2];
+    }
+}
