@@ -2,11 +2,14 @@ package dev.concordat.verification.benchmark;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
+import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
 import dev.concordat.verification.support.Database;
@@ -16,8 +19,8 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -58,17 +61,17 @@ class StrictModeBenchmark {
         CallSites sites = new CallSites(List.of());
         OutsideWrites writes = new OutsideWrites(
                 OutsideWrites.Mode.ALLOW, sites, System::nanoTime, new ContextlessWork(mode, true, sites));
-        DataSource enlisting =
-                new EnlistingDataSource(pool, new BranchEnlistment(unused(), unused(), unused(), () -> writes));
+        // Only a global transaction needs the settings and the databases.
+        DataSource enlisting = new EnlistingDataSource(
+                pool,
+                new BranchEnlistment(
+                        Optional.<BranchSettings>empty()::orElseThrow,
+                        Optional.<Databases>empty()::orElseThrow,
+                        DeferredCallbacks::new,
+                        () -> writes));
         JdbcTemplate jdbc = new JdbcTemplate(enlisting);
         TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(enlisting));
         return () -> local.executeWithoutResult(status -> jdbc.update("insert into entry values (?)", 1));
-    }
-
-    private static <T> Supplier<T> unused() {
-        return () -> {
-            throw new IllegalStateException("Only a global transaction needs this");
-        };
     }
 
     @Test

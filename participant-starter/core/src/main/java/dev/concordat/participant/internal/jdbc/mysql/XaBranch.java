@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
@@ -39,6 +40,7 @@ final class XaBranch implements OpenBranch {
     private final Duration timeout;
     private final XaStatements xa;
     private final boolean readOnly;
+    private final boolean strict = ScopePolicy.isStrictScope();
     private volatile Phase phase = Phase.NONE;
     private boolean used;
     private boolean likelyReadOnly = true;
@@ -243,7 +245,12 @@ final class XaBranch implements OpenBranch {
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(start.owner(), fenceKey));
         try {
-            send(finalStatements, connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), context);
+            send(
+                    finalStatements,
+                    connection,
+                    writes,
+                    database.isMariaDb() || strict || engines.anyIsNonTransactional(),
+                    context);
         } catch (SQLException e) {
             if (phase != Phase.ACTIVE
                     || MySqlErrors.of(e) != MySqlErrors.SIGNAL
