@@ -108,8 +108,8 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         return switch (options.propagation()) {
             case REQUIRED -> active ? join(options, callback) : beginUnlessStray(options, callback);
             case REQUIRES_NEW ->
-                runSuspended(() -> begin(
-                        options, withPolicy(callback, RunningTasks.source().isSubmitted())));
+                runSuspended(
+                        () -> begin(options, callback, RunningTasks.source().isSubmitted()));
             case SUPPORTS -> active ? join(options, callback) : callback.execute(null);
             case MANDATORY -> {
                 if (!active) {
@@ -146,7 +146,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** A thread that was started in a transaction without its context must not begin another one by mistake. */
     private <T extends @Nullable Object, E extends Throwable> T beginUnlessStray(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        return begin(options, withPolicy(callback, contextless.checkBegin()));
+        return begin(options, callback, contextless.checkBegin());
     }
 
     private <T extends @Nullable Object, E extends Throwable> GlobalTransactionCallback<T, E> withPolicy(
@@ -176,18 +176,20 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     }
 
     private <T extends @Nullable Object, E extends Throwable> T begin(
-            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, boolean inSubmittedTask)
+            throws E {
         if (!options.snapshot().isEmpty()) {
-            return snapshots.read(options, callback);
+            return snapshots.read(options, withPolicy(callback, inSubmittedTask));
         }
         if (options.idempotencyKey() == null) {
-            return runNew(initiator.begin(options), options, callback);
+            return runNew(initiator.begin(options), options, withPolicy(callback, inSubmittedTask));
         }
         KeyedTransactions runner = keyedTransactions;
         if (runner == null) {
             throw new IllegalStateException(
                     "Idempotency keys are stored in the service's database. Configure a DataSource");
         }
+        // The runner identifies the operation by the callback's class, so it must not be wrapped here.
         return runner.execute(options, callback, new KeyedTransactions.Steps<T, E>() {
             @Override
             public BranchScope begin() {
@@ -196,7 +198,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
             @Override
             public T run(BranchScope scope, GlobalTransactionCallback<T, E> work) throws E {
-                return runNew(scope, options, work);
+                return runNew(scope, options, withPolicy(work, inSubmittedTask));
             }
         });
     }
