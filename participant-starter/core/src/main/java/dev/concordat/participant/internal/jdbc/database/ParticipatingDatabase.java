@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.database;
 
-import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -83,7 +82,7 @@ public final class ParticipatingDatabase {
      * Creates a database whose identity is not known yet.
      *
      * @param source name of the DataSource bean, for messages
-     * @param connections connections for phase two, never bound to a branch
+     * @param connections connections for phase two: in auto-commit mode, and never bound to a branch
      * @param reconnect retires the pooled connections, so that new ones reach the server that the URL now resolves to
      */
     public static ParticipatingDatabase create(
@@ -99,7 +98,7 @@ public final class ParticipatingDatabase {
         DataSource phaseTwo = new DelegatingDataSource(connections) {
             @Override
             public Connection getConnection() throws SQLException {
-                Connection connection = BorrowedConnection.autoCommitting(connections);
+                Connection connection = super.getConnection();
                 try {
                     JdbcResource created = resource.get();
                     ConnectionMetadata current = metadataCache.current(connection);

@@ -105,6 +105,8 @@ final class BranchTrial implements OpenBranch.VoteContext {
             step = "commit or roll back a branch";
             store.probePhaseTwo(gid);
             step = "prepare a branch";
+            // Ends a transaction that the pool's test query has left open.
+            borrowed.setAutoCommit(true);
             borrowed.setAutoCommit(false);
             // The pool's test query or initialization SQL may have left a transaction open.
             connection.commit();

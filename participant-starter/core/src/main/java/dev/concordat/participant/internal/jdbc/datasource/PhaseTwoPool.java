@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
+import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
 import dev.concordat.participant.internal.jdbc.pool.DedicatedPool;
@@ -162,7 +163,7 @@ public final class PhaseTwoPool implements AutoCloseable {
         }
     }
 
-    /** The application's DataSource, which reports a missing connection as a {@link DedicatedPool} does. */
+    /** The application's DataSource, which commits automatically and fails as a {@link DedicatedPool} does. */
     private static final class Shared extends DelegatingDataSource {
 
         Shared(DataSource target) {
@@ -172,7 +173,7 @@ public final class PhaseTwoPool implements AutoCloseable {
         @Override
         public Connection getConnection() throws SQLException {
             try {
-                return FilterBypass.wrap(super.getConnection());
+                return FilterBypass.wrap(BorrowedConnection.autoCommitting(obtainTargetDataSource()));
             } catch (SQLException e) {
                 throw new NoConnectionException(e);
             }

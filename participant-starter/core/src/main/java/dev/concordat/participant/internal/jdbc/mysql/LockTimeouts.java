@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Builds the statements that limit a session's waits for row and metadata locks. They stay in force between branches,
- * which saves a round trip each, and are reset before work outside global transactions.
+ * Builds the statements that limit a session's waits for row and metadata locks. On MariaDB, they travel with the
+ * first and last statements of a branch. On MySQL, each would cost a round trip, so the limits stay in force between
+ * branches and are reset before work outside global transactions.
  */
 final class LockTimeouts {
 

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.regex.Pattern;
 
 /** The guard by {@code SET SESSION TRANSACTION READ ONLY}, which also covers DDL and non-transactional tables. */
 final class MySqlReadOnlySession implements ReadOnlySession {
@@ -12,9 +13,13 @@ final class MySqlReadOnlySession implements ReadOnlySession {
     private static final String ON = "set session transaction read only";
     private static final String OFF = "set session transaction read write";
 
+    /** The versions of MariaDB before 11.1, which lack {@code transaction_read_only}. */
+    private static final Pattern OLD_MARIADB = Pattern.compile("(5\\.5\\.5-)?(10|11\\.0)\\..*MariaDB.*");
+
     private final Connection connection;
     private final MySqlDriverView driver;
     private boolean enabled;
+    private String reset = OFF;
 
     MySqlReadOnlySession(Connection connection, MySqlDriverView driver) {
         this.connection = connection;
@@ -28,10 +33,19 @@ final class MySqlReadOnlySession implements ReadOnlySession {
 
     @Override
     public void enable() throws SQLException {
-        // The server does not report that a stored function has switched the mode off.
-        if (!enabled || ScopePolicy.isStrictScope()) {
-            send(connection, ON);
+        if (!enabled) {
+            // The pool may have made the session read-only itself.
+            String variable = OLD_MARIADB
+                            .matcher(connection.getMetaData().getDatabaseProductVersion())
+                            .matches()
+                    ? "tx_read_only"
+                    : "transaction_read_only";
+            send(connection, "set @concordat_read_only = @@session." + variable + ", session " + variable + " = 1");
+            reset = "set session " + variable + " = @concordat_read_only";
             enabled = true;
+        } else if (ScopePolicy.isStrictScope()) {
+            // The server does not report that a stored function has switched the mode off.
+            send(connection, ON);
         }
     }
 
@@ -49,7 +63,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
     public void disable() throws SQLException {
         if (enabled) {
             enabled = false;
-            send(connection, OFF);
+            send(connection, reset);
         }
     }
 
@@ -58,13 +72,14 @@ final class MySqlReadOnlySession implements ReadOnlySession {
         Connection previous = enabled ? driver.physical() : null;
         enabled = false;
         if (previous != null) {
-            BorrowedConnection.cleanUp(previous, () -> send(previous, OFF));
+            BorrowedConnection.cleanUp(previous, () -> send(previous, reset));
         }
     }
 
     @Override
     public void onDriverModeChanged() throws SQLException {
         if (enabled) {
+            reset = OFF;
             send(connection, ON);
         }
     }

@@ -41,6 +41,8 @@ final class XaBranch implements OpenBranch {
     private final XaStatements xa;
     private final boolean readOnly;
     private final boolean strict = ScopePolicy.isStrictScope();
+    private final long lockTimeoutSeconds;
+    private final boolean resetsLockTimeout;
     private volatile Phase phase = Phase.NONE;
     private boolean used;
     private boolean likelyReadOnly = true;
@@ -65,7 +67,12 @@ final class XaBranch implements OpenBranch {
         this.temporaryTables = new TemporaryTables(database);
         Xid xid = Xid.of(new Gid(start.owner(), key, start.timeLeft()), database.schema());
         this.timeout = Duration.ofMillis(Math.max(1, xid.format()));
-        this.xa = new XaStatements(database.isMariaDb(), new Xid(xid.gtrid(), xid.bqual(), timeout.toMillis()));
+        this.lockTimeoutSeconds = LockTimeouts.seconds(start.lockTimeout());
+        this.resetsLockTimeout = database.isMariaDb() && lockTimeoutSeconds > 0;
+        this.xa = new XaStatements(
+                database.isMariaDb(),
+                new Xid(xid.gtrid(), xid.bqual(), timeout.toMillis()),
+                resetsLockTimeout ? List.of(LockTimeouts.reset(lockTimeoutSeconds)) : List.of());
         this.readOnly = start.readOnly() || start.session().standby();
     }
 
@@ -75,10 +82,9 @@ final class XaBranch implements OpenBranch {
             throw MySqlRefusals.unknownDriver(key);
         }
         List<String> settings = new ArrayList<>();
-        long seconds = LockTimeouts.seconds(start.lockTimeout());
-        if (seconds > 0 && driver.session().lockTimeout == 0) {
-            settings.add(LockTimeouts.set(seconds));
-            driver.session().lockTimeout = seconds;
+        if (lockTimeoutSeconds > 0 && driver.session().lockTimeout == 0) {
+            settings.add(LockTimeouts.set(lockTimeoutSeconds));
+            driver.session().lockTimeout = lockTimeoutSeconds;
         }
         if (readOnly) {
             settings.add("set transaction read only");
@@ -105,6 +111,9 @@ final class XaBranch implements OpenBranch {
     private void transitionTo(Phase next) {
         phase = next;
         driver.session().inBranch = next != Phase.NONE;
+        if (next == Phase.NONE && resetsLockTimeout) {
+            driver.session().lockTimeout = 0;
+        }
     }
 
     @Override

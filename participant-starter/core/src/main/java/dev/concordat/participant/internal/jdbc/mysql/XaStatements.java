@@ -25,8 +25,11 @@ final class XaStatements {
 
     private final boolean mariaDb;
     private final String xid;
+    private final List<String> afterEnd;
 
-    XaStatements(boolean mariaDb, Xid xid) {
+    /** {@code afterEnd} is sent with the statement that ends the transaction, and must be empty on MySQL. */
+    XaStatements(boolean mariaDb, Xid xid, List<String> afterEnd) {
+        this.afterEnd = afterEnd;
         this.mariaDb = mariaDb;
         this.xid = xid.sql();
     }
@@ -67,6 +70,7 @@ final class XaStatements {
             statements.addAll(writes);
             statements.add("xa end " + xid);
             statements.add(command);
+            statements.addAll(afterEnd);
             MySqlDatabase.execute(connection, compound(statements));
             return;
         }
@@ -102,7 +106,9 @@ final class XaStatements {
                 throw e;
             }
         }
-        MySqlDatabase.execute(connection, "xa rollback " + xid);
+        List<String> statements = new ArrayList<>(List.of("xa rollback " + xid));
+        statements.addAll(afterEnd);
+        MySqlDatabase.execute(connection, afterEnd.isEmpty() ? statements.get(0) : compound(statements));
     }
 
     private static String compound(List<String> statements) {

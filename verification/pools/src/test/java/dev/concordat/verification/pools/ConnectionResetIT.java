@@ -1,0 +1,174 @@
+package dev.concordat.verification.pools;
+
+import static dev.concordat.participant.GlobalTransactionOptions.DEFAULTS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** Tests the paths that {@link PoolMatrixIT} does not take, mostly on Tomcat's pool, which resets nothing. */
+class ConnectionResetIT {
+
+    private static PoolSetup tomcat(Server server, boolean autoCommit) {
+        return new PoolSetup(server, Pool.TOMCAT, autoCommit, JdbcProxy.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void plainInsertsAreStoredAfterAConversation(Server server) throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, true))) {
+            Scenario.CONVERSATION_ABORT.run(shop);
+            Scenario.CONVERSATION_COMMIT.run(shop);
+
+            for (int i = 0; i < 10; i++) {
+                shop.insert("plain");
+            }
+
+            assertThat(shop.inspector.count("note where text = 'plain'")).isEqualTo(10);
+        }
+    }
+
+    /** Phase two and snapshots borrow from the application here. */
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "MARIADB, false"})
+    void unknownPoolGetsItsConnectionsBackUnchanged(Server server, boolean autoCommit) throws SQLException {
+        try (ShopOnPool shop =
+                new ShopOnPool(tomcat(server, autoCommit), UnknownPool::new, "concordat.participant.snapshots=true")) {
+            for (Scenario scenario :
+                    List.of(Scenario.COMMIT, Scenario.CONVERSATION_ABORT, Scenario.OUTBOX, Scenario.CONSISTENT_READ)) {
+                scenario.run(shop);
+                shop.inspector.assertUnchanged(scenario.name());
+            }
+        }
+    }
+
+    @Test
+    void sessionThatWasReadOnlyStaysReadOnly() throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(Server.MARIADB, true));
+                Connection connection = shop.bean(DataSource.class).getConnection()) {
+            JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            jdbc.execute("set session transaction read only");
+
+            shop.commit(DEFAULTS, () -> jdbc.execute("select 1"));
+
+            assertThat(jdbc.queryForObject("select @@tx_read_only", Boolean.class))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void agroalDoesNotLendADiscardedConnection() throws SQLException {
+        try (ShopOnPool shop =
+                new ShopOnPool(new PoolSetup(Server.POSTGRESQL, Pool.AGROAL, true, JdbcProxy.DATASOURCE_PROXY))) {
+            Scenario.CONVERSATION_WITH_SESSION_STATE.run(shop);
+
+            shop.inspector.assertUnchanged("a discard");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void transactionOfTheTestQueryDoesNotPreventBranchesOrSnapshots(Server server) throws SQLException {
+        // Otherwise HikariCP tests only connections that have been idle.
+        System.setProperty("com.zaxxer.hikari.aliveBypassWindowMs", "-1");
+        try (ShopOnPool shop = new ShopOnPool(
+                new PoolSetup(server, Pool.HIKARI, false, JdbcProxy.NONE),
+                pool -> {
+                    ((HikariDataSource) pool).setConnectionTestQuery("select count(*) from note");
+                    return pool;
+                },
+                "concordat.participant.snapshots=true")) {
+            Scenario.CONSISTENT_READ.run(shop);
+            Scenario.COMMIT.run(shop);
+        } finally {
+            System.clearProperty("com.zaxxer.hikari.aliveBypassWindowMs");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readOnlyTransactionOfTheGuardEndsWithTheBorrow(Server server) throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, false), "concordat.participant.writes-outside=refuse")) {
+            assertThat(shop.read("none")).isZero();
+
+            shop.inspector.assertUnchanged("a read outside any transaction");
+        }
+    }
+
+    /** The application keeps one connection, as with open-in-view, and resets it to what the replacement reports. */
+    @ParameterizedTest
+    @EnumSource
+    void connectionThatOutlivesAConversationCommitsAndIsRestored(Server server) throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, false))) {
+            try (Connection connection = shop.bean(DataSource.class).getConnection()) {
+                JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+                shop.commit(Scenario.CONVERSATION, () -> insertAndCommit(connection));
+                connection.setAutoCommit(true);
+                connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+                jdbc.update("insert into note values ('kept')");
+            }
+
+            shop.assertStored("kept", 2);
+            shop.inspector.assertUnchanged("a replacement");
+        }
+    }
+
+    @Test
+    void connectionIsRestoredIfTurningAutoCommitOnFails() throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(Server.POSTGRESQL, true))) {
+            assertThatThrownBy(() -> shop.commit(DEFAULTS, () -> {
+                        try (Connection connection = shop.bean(DataSource.class).getConnection();
+                                Statement statement = connection.createStatement()) {
+                            connection.setAutoCommit(false);
+                            statement.execute("create temporary table unpreparable (n int)");
+                            connection.setAutoCommit(true);
+                        } catch (SQLException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    }))
+                    .hasStackTraceContaining("temporary");
+
+            shop.inspector.assertUnchanged("a refused vote");
+        }
+    }
+
+    /** Hides the type of a pool. */
+    private static final class UnknownPool extends AbstractDataSource {
+        private final DataSource pool;
+
+        UnknownPool(DataSource pool) {
+            this.pool = pool;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return pool.getConnection();
+        }
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            return pool.getConnection(user, password);
+        }
+    }
+
+    private static void insertAndCommit(Connection connection) {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("insert into note values ('kept')");
+            connection.commit();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
