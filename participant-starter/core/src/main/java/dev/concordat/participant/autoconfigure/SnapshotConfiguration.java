@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.guard.SnapshotCacheOperations;
+import dev.concordat.participant.internal.guard.SnapshotJCacheOperations;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.initiator.SnapshotReader;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -59,9 +60,12 @@ class SnapshotConfiguration {
     @ConditionalOnMissingBean(name = "concordatSnapshotCacheOperations")
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static SmartInitializingSingleton concordatSnapshotCacheOperations(ListableBeanFactory beans) {
-        return () -> beans.getBeansOfType(CacheAspectSupport.class, false, false)
-                .values()
-                .forEach(SnapshotCacheOperations::install);
+        return () -> {
+            beans.getBeansOfType(CacheAspectSupport.class, false, false)
+                    .values()
+                    .forEach(SnapshotCacheOperations::install);
+            SnapshotJCacheOperations.install(beans);
+        };
     }
 
     @Configuration(proxyBeanMethods = false)
