@@ -79,7 +79,7 @@
     </dependency>
     <dependency>
       <groupId>com.alibaba</groupId>
-      <artifactId>druid</artifactId>
+      <artifactId>druid-spring-boot-4-starter</artifactId>
       <version>${druid.version}</version>
       <scope>test</scope>
     </dependency>

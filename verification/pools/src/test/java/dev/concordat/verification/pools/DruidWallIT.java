@@ -3,6 +3,7 @@ package dev.concordat.verification.pools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.alibaba.druid.filter.stat.StatFilter;
 import com.alibaba.druid.pool.DruidDataSource;
 import com.alibaba.druid.wall.WallFilter;
 import dev.concordat.participant.GlobalTransactionOptions;
@@ -17,15 +18,17 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests that Druid's wall checks the application's SQL, and not the starter's. */
 class DruidWallIT {
 
     private static final GlobalTransactionOptions DEFAULTS = GlobalTransactionOptions.DEFAULTS;
+    private static final String INJECTED = "select balance from account where id = 2 or 1 = 1 -- comment";
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, NONE", "MARIADB, NONE", "POSTGRESQL, DATASOURCE_PROXY", "MARIADB, P6SPY"})
+    @CsvSource({"POSTGRESQL, DATASOURCE_PROXY", "MARIADB, P6SPY"})
     void wallRejectsOnlyTheApplicationsSql(Server server, JdbcProxy proxy) throws SQLException {
         Database database = RunningService.createDatabase(server);
         try (DruidDataSource pool = (DruidDataSource) Pool.DRUID.create(database, 4, true)) {
@@ -47,10 +50,9 @@ class DruidWallIT {
                 assertExplainsALockWait(service, deposit);
                 assertThat(pool.unwrap(WallFilter.class).getViolationCount()).isZero();
 
-                String injected = "select balance from account where id = 2 or 1 = 1 -- comment";
                 for (Supplier<?> query :
-                        List.<Supplier<?>>of(() -> service.jdbc().queryForList(injected), () -> service.jdbc()
-                                .queryForList(injected, new Object[0]))) {
+                        List.<Supplier<?>>of(() -> service.jdbc().queryForList(INJECTED), () -> service.jdbc()
+                                .queryForList(INJECTED, new Object[0]))) {
                     assertRejected(query);
                     assertRejected(() -> service.inBranch(DEFAULTS, query));
                     assertRejected(() -> service.inBranch(DEFAULTS.withPrepare(Prepare.ON_REQUEST), query));
@@ -58,6 +60,41 @@ class DruidWallIT {
                 }
                 assertRollsBackTheStartersWrites(service);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyFeatureWorksBehindTheWall(Server server) throws SQLException {
+        WallFilter wall = new WallFilter();
+        try (ShopOnPool shop = new ShopOnPool(
+                new PoolSetup(server, Pool.DRUID, true, JdbcProxy.NONE),
+                pool -> {
+                    ((DruidDataSource) pool).setProxyFilters(List.of(new StatFilter(), wall));
+                    return pool;
+                },
+                "concordat.participant.snapshots=true",
+                "concordat.one-phase-commit=true")) {
+            for (Scenario scenario : Scenario.values()) {
+                scenario.run(shop);
+            }
+        }
+        assertThat(wall.getViolationCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void poolOfDruidsBootStarterWorks(Server server) {
+        try (RunningService service = RunningService.start(
+                RunningService.createDatabase(server),
+                "spring.datasource.druid.filter.stat.enabled=true",
+                "spring.datasource.druid.filter.wall.enabled=true",
+                "concordat.participant.snapshots=true",
+                "concordat.strict=true")) {
+            service.deposit();
+
+            assertThat(service.inConsistentRead(service::balance)).isOne();
+            assertRejected(() -> service.inBranch(DEFAULTS, () -> service.jdbc().queryForList(INJECTED)));
         }
     }
 

@@ -14,6 +14,8 @@ import javax.sql.DataSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
@@ -34,14 +36,32 @@ record RunningService(InMemoryCoordinator coordinator, ConfigurableApplicationCo
     }
 
     static RunningService start(DataSource dataSource, String... properties) {
+        return start(
+                (GenericApplicationContext context) ->
+                        context.registerBean("dataSource", DataSource.class, () -> dataSource),
+                properties);
+    }
+
+    /** Starts the service on the DataSource that auto-configuration creates. */
+    static RunningService start(Database database, String... properties) {
+        return start(
+                (GenericApplicationContext context) -> TestPropertyValues.of(
+                                "spring.datasource.url=" + database.url(),
+                                "spring.datasource.username=" + database.user(),
+                                "spring.datasource.password=" + database.password())
+                        .applyTo(context),
+                properties);
+    }
+
+    private static RunningService start(
+            ApplicationContextInitializer<GenericApplicationContext> initializer, String... properties) {
         InMemoryCoordinator coordinator = new InMemoryCoordinator("concordat");
         try {
             return new RunningService(
                     coordinator,
                     new SpringApplicationBuilder(Application.class)
                             .web(WebApplicationType.NONE)
-                            .initializers((GenericApplicationContext context) ->
-                                    context.registerBean("dataSource", DataSource.class, () -> dataSource))
+                            .initializers(initializer)
                             .properties(
                                     "spring.main.banner-mode=off",
                                     "spring.application.name=bank",
