@@ -172,6 +172,11 @@ class BlindRetriesIT {
                     .hasSameSizeAs(expected)
                     .containsExactlyInAnyOrderElementsOf(sender.effects("message"));
         }
+        if (CLUSTERS > 1) {
+            assertThat(secondCluster.transactions().views())
+                    .as("the transactions of the second cluster")
+                    .isNotEmpty();
+        }
         System.out.printf("%d plans, %d kills of services%n", PLANS, kills.get());
         // A kill can preempt another one.
         assertThat(kills).hasValueBetween(Math.min(1, KILLS), KILLS);

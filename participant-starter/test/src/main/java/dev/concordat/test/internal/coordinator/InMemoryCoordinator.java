@@ -6,6 +6,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -38,6 +40,11 @@ public final class InMemoryCoordinator implements AutoCloseable {
         locks.addTo(router);
         new Turns(transactions, locks).addTo(router);
         new Cuts(leases, orders, transactions, faults).addTo(router);
+        // A service with several clusters uses only those that confirm their id.
+        router.add(
+                "GET",
+                "/v1/cluster",
+                request -> Response.ok(Map.of("cluster", cluster, "leader", "n1", "members", List.of())));
         server = serve(router, threads);
     }
 
