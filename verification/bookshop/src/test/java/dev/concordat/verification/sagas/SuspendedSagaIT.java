@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.id.TransactionIds;
 import dev.concordat.verification.counter.Release;
 import dev.concordat.verification.resources.Applications;
 import dev.concordat.verification.site.ServiceJar;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -218,6 +220,23 @@ class SuspendedSagaIT {
                 template.execute(impatient.withLockWait(LIMIT), saga -> true);
                 assertThat(journal()).contains("cancel a after 1");
                 await().atMost(LIMIT).until(this::isFree);
+            }
+            assertResumesWithLocksWithoutADatabase(other.url());
+        }
+    }
+
+    private void assertResumesWithLocksWithoutADatabase(URI otherCluster) {
+        Map<String, String> settings = Applications.settings("turn-orchestrator", null);
+        settings.put("concordat.coordinator.clusters.b.urls", otherCluster.toString());
+        try (ConfigurableApplicationContext orchestrator = Applications.start(settings)) {
+            GlobalTransactionTemplate template = orchestrator.getBean(GlobalTransactionTemplate.class);
+            Clusters clusters = orchestrator.getBean(Clusters.class);
+            await().atMost(LIMIT).until(() -> clusters.choose(new TransactionIds(Clock.systemUTC()).next())
+                    .id()
+                    .equals("b"));
+            for (int round = 0; round < 8; round++) {
+                String id = template.execute(SAGA, saga -> agency.begin(trip, "suspend"));
+                template.execute(resume(id).withLocks(trip), saga -> true);
             }
         }
     }
