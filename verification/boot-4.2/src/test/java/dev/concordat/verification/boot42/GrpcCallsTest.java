@@ -359,7 +359,8 @@ class GrpcCallsTest {
                 alone.locks(),
                 instance,
                 locator,
-                alone.sagas())));
+                alone.sagas(),
+                alone.policy())));
     }
 
     private Channel serve(Consumer<InProcessServerBuilder> customizer, ServerCalls.UnaryMethod<String, String> handler)

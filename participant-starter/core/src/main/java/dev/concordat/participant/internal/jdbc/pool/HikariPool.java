@@ -5,12 +5,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
 import com.zaxxer.hikari.util.PropertyElf;
-import com.zaxxer.hikari.util.UtilityElf;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.jdbc.datasource.lookup.JndiDataSourceLookup;
 import org.springframework.util.ClassUtils;
 
@@ -61,7 +61,8 @@ final class HikariPool implements ApplicationPool {
             return pool.getDataSource();
         }
         if (pool.getDataSourceClassName() != null) {
-            DataSource created = UtilityElf.createInstance(pool.getDataSourceClassName(), DataSource.class);
+            DataSource created = BeanUtils.instantiateClass(
+                    ClassUtils.resolveClassName(pool.getDataSourceClassName(), null), DataSource.class);
             PropertyElf.setTargetFromProperties(created, pool.getDataSourceProperties());
             return created;
         }
