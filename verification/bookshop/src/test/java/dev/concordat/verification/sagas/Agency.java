@@ -25,6 +25,18 @@ class Agency {
         return run(trip, scripts);
     }
 
+    @PostMapping("/once/begin/{trip}")
+    @GlobalTransactional(saga = true, timeout = "45s", idempotencyKey = "#trip")
+    public String beginOnce(@PathVariable String trip, @RequestBody String scripts) {
+        return run(trip, scripts);
+    }
+
+    @PostMapping("/once/resume/{trip}/{saga}")
+    @GlobalTransactional(resume = "#saga", idempotencyKey = "#saga + #scripts")
+    public String resumeOnce(@PathVariable String trip, @PathVariable String saga, @RequestBody String scripts) {
+        return run(trip, scripts);
+    }
+
     @GlobalTransactional(saga = true, timeout = "30d")
     public String beginLong(String trip, String scripts) {
         return run(trip, scripts);

@@ -12,7 +12,7 @@ import org.springframework.transaction.annotation.Transactional;
 class Bookings {
 
     static final String SCHEMA =
-            "create table journal (id serial, trip text, saga text, entry text); create index on journal (trip)";
+            "create table journal (id serial, trip text, saga text, entry text); create index on journal (trip); create index on journal (saga)";
 
     /** What the cancel of an item throws, in this JVM. */
     static final Map<String, RuntimeException> FAILURES = new ConcurrentHashMap<>();
@@ -56,7 +56,7 @@ class Bookings {
         if (failure != null) {
             throw failure;
         }
-        int earlier = count("journal where entry like 'cancel%' and trip = ?", trip);
+        int earlier = count("journal where entry like 'cancel%' and saga = ?", saga());
         int prepared = count("pg_prepared_xacts where gid like ?", "%" + saga() + "%");
         log(trip, "cancel " + item + " after " + earlier + (prepared == 0 ? "" : " before a rollback"));
     }

@@ -11,8 +11,9 @@ import java.util.stream.IntStream;
  * A random saga whose steps are named {@code s0}, {@code s1} and so on, in their order.
  *
  * @param requests the scripts of an {@link Agency}; each but the last suspends the saga
+ * @param keyed whether the requests have idempotency keys, and are sent more than once
  */
-record SagaPlan(String trip, List<String> requests, int steps, boolean fails) {
+record SagaPlan(String trip, List<String> requests, int steps, boolean fails, boolean keyed) {
 
     static SagaPlan generate(String trip, Random random, List<Integer> ports) {
         List<String> requests = new ArrayList<>();
@@ -37,7 +38,7 @@ record SagaPlan(String trip, List<String> requests, int steps, boolean fails) {
             scripts.append(random.nextInt(4) == 0 ? " fail" : ", fail");
         }
         requests.add(scripts.toString());
-        return new SagaPlan(trip, requests, steps, fails);
+        return new SagaPlan(trip, requests, steps, fails, random.nextBoolean());
     }
 
     /** Checks the saga's journal against its decision. */
