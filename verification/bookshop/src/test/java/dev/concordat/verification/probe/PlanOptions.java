@@ -38,9 +38,10 @@ record PlanOptions(
         return switch (System.getProperty(PROPERTY, "whole")) {
             case "whole" -> whole();
             case "local" -> local();
+            case "strict" -> strict();
             case "mixed" -> mixed();
             case "tickets" -> tickets();
-            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local, mixed or tickets");
+            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local, strict, mixed or tickets");
         };
     }
 
@@ -77,7 +78,21 @@ record PlanOptions(
         return with(List.copyOf(EnumSet.range(WriteMethod.JDBC, WriteMethod.AUTO_COMMIT_FUNCTION)), false);
     }
 
+    /** Returns {@link #whole()} for services in strict mode, with the threads that only it detects. */
+    static PlanOptions strict() {
+        return with(whole().means(), List.of(Threads.values()), false);
+    }
+
+    /** Whether the services must set {@code concordat.strict}. */
+    boolean isStrict() {
+        return threads.contains(Threads.COMMON_POOL);
+    }
+
     private static PlanOptions with(List<WriteMethod> means, boolean isTicketShop) {
+        return with(means, List.copyOf(EnumSet.range(Threads.ASYNC, Threads.STRAY)), isTicketShop);
+    }
+
+    private static PlanOptions with(List<WriteMethod> means, List<Threads> threads, boolean isTicketShop) {
         return new PlanOptions(
                 List.of(Store.values()),
                 means,
@@ -87,7 +102,7 @@ record PlanOptions(
                 List.of(NetworkFault.values()),
                 List.of(Handler.values()),
                 List.of(Response.values()),
-                List.of(Threads.values()),
+                threads,
                 List.of(Scope.values()),
                 isTicketShop);
     }

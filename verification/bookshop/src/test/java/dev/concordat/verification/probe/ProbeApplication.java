@@ -3,7 +3,11 @@ package dev.concordat.verification.probe;
 import dev.concordat.verification.bookshop.Databases;
 import dev.concordat.verification.counter.Counter;
 import dev.concordat.verification.counter.Increments;
+import dev.concordat.verification.site.SecurityConfiguration;
 import java.time.Duration;
+import okhttp3.Dispatcher;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.restclient.RestTemplateBuilder;
@@ -52,6 +56,22 @@ class ProbeApplication {
     @Bean
     RestTemplate restTemplate(RestTemplateBuilder builder) {
         return builder.readTimeout(READ_TIMEOUT).build();
+    }
+
+    /** Nested calls to one host would exhaust the default limit of five. */
+    @Bean
+    OkHttpClient okHttpClient() {
+        Dispatcher dispatcher = new Dispatcher();
+        dispatcher.setMaxRequestsPerHost(dispatcher.getMaxRequests());
+        return new OkHttpClient.Builder()
+                .dispatcher(dispatcher)
+                .readTimeout(READ_TIMEOUT)
+                .addInterceptor(chain -> {
+                    Request.Builder request = chain.request().newBuilder();
+                    SecurityConfiguration.CREDENTIALS.forEach(request::header);
+                    return chain.proceed(request.build());
+                })
+                .build();
     }
 
     @Bean

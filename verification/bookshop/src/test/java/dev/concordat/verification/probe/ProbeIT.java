@@ -40,6 +40,19 @@ class ProbeIT {
                 LongStream.rangeClosed(1, BATCH).boxed().toList());
     }
 
+    @Test
+    void strictModeLeavesNoRowsOfThreadsWithoutAContext() throws IOException {
+        PlanOptions strict = PlanOptions.strict();
+        run(
+                "strict",
+                strict,
+                LongStream.iterate(1, seed -> seed + 1)
+                        .filter(seed -> strict.plan(seed).steps().stream().anyMatch(Step.Parallel.class::isInstance))
+                        .limit(BATCH)
+                        .boxed()
+                        .toList());
+    }
+
     private static void run(String prefix, PlanOptions planOptions, List<Long> seeds) throws IOException {
         assertThat(planOptions.isTicketShop())
                 .as("only ProbeKillsIT runs the ticket shop")
@@ -100,6 +113,7 @@ class ProbeIT {
                 .smallest(first.plan());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
                 .append(planOptions.isMixed() ? " -Dprobe.repertoire=mixed" : "")
+                .append(planOptions.isStrict() ? " -Dprobe.repertoire=strict" : "")
                 .append(" -Dprobe.seed=")
                 .append(first.plan().seed())
                 .append("\n")

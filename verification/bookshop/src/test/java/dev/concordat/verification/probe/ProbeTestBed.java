@@ -43,6 +43,7 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
 
     private final SharedServers sharedServers = SharedServers.shared();
     private final ProbeDatabases databases;
+    private final boolean strict;
     private final Function<Service, Map<String, String>> extra;
     private final Function<String, Optional<String>> statuses;
     private final FaultInjectingProxy ways = new FaultInjectingProxy();
@@ -74,6 +75,7 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
             Function<String, Optional<String>> statuses)
             throws IOException {
         this.databases = new ProbeDatabases(sharedServers, prefix, List.of(Service.values()), planOptions);
+        this.strict = planOptions.isStrict();
         this.extra = extra;
         this.statuses = statuses;
         Path directory = Files.createTempDirectory("concordat-probe-");
@@ -95,6 +97,7 @@ final class ProbeTestBed implements TestBed, AutoCloseable {
         settings.put("spring.main.banner-mode", "off");
         settings.putAll(databases.settings(service));
         settings.put("concordat.coordinator.urls", sharedServers.coordinator().toString());
+        settings.put("concordat.strict", String.valueOf(strict));
         settings.put("concordat.timeout", "15s");
         // A method that returns before phase two may lose an update, and 1 s is too short for a busy machine.
         settings.put("concordat.await-completion", "10s");

@@ -250,7 +250,11 @@ sealed interface Step extends Serializable {
         HTTP_INTERFACE,
         WEB_CLIENT,
         FEIGN,
-        GRPC
+        GRPC,
+        /** The call is made in the {@code flatMap} of another call. */
+        WEB_CLIENT_CHAIN,
+        /** The call is made in OkHttp's callback for another call. */
+        RETROFIT_CHAIN
     }
 
     /** The network fault that a call suffers, if any. */
@@ -291,7 +295,12 @@ sealed interface Step extends Serializable {
         ASYNC(true),
         EXECUTOR(true),
         /** A plain thread, with no mechanism that could propagate the transaction. */
-        STRAY(false);
+        STRAY(false),
+        /** The first of the threads without a context that only {@linkplain PlanOptions#strict() strict mode} detects. */
+        COMMON_POOL(false),
+        PARALLEL_STREAM(false),
+        /** A JDK pool that is not wrapped, and whose threads are older than the transaction. */
+        JDK_POOL(false);
 
         final boolean harmless;
 
