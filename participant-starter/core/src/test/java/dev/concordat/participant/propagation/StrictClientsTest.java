@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.propagation.HttpComponentsBeanPostProcessor;
 import dev.concordat.participant.internal.propagation.JdkClientBeanPostProcessor;
@@ -14,7 +16,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -73,6 +78,20 @@ class StrictClientsTest {
 
         assertThat(server.requests).hasSize(1);
         assertThat(transaction.abortCause()).isEqualTo("unlisted-host");
+    }
+
+    @Test
+    void anOkHttpCallOfATaskWithoutAContextIsNotSent() {
+        transaction.calls.setContextlessWork(new ContextlessWork(StrictMode.ON, true, new CallSites(List.of())));
+        okhttp3.Call call = okHttp.addTo(new OkHttpClient.Builder())
+                .build()
+                .newCall(new okhttp3.Request.Builder().url(server.url("/ok")).build());
+        FutureTask<okhttp3.Response> task = new FutureTask<>(call::execute);
+
+        ForkJoinPool.commonPool().execute(task);
+
+        assertThatThrownBy(task::get).hasMessageContaining("rejects a call to");
+        assertThat(server.requests).isEmpty();
     }
 
     @Test

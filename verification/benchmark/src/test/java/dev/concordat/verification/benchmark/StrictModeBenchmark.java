@@ -13,7 +13,8 @@ import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
 import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.InstalledPostgres;
+import dev.concordat.verification.support.LocalPostgres;
 import io.micrometer.context.ContextRegistry;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -43,8 +44,9 @@ class StrictModeBenchmark {
 
     @Test
     void localTransaction() {
-        Database database = PostgresServer.shared().createDatabase();
-        try (HikariDataSource pool = new HikariDataSource()) {
+        try (LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
+                HikariDataSource pool = new HikariDataSource()) {
+            Database database = postgres.createDatabase();
             pool.setJdbcUrl(database.url());
             pool.setUsername(database.user());
             pool.setPassword(database.password());

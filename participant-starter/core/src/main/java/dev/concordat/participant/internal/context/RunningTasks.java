@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches which threads run work of their own, because a stack walk costs a tenth of a short local transaction. Such a
- * thread may still run part of a parallel stream, so the process inspects these threads again, up to 100 times a second
- * after a burst of 1,000. Threads that run submitted tasks are always inspected. Thread-safe.
+ * Caches which threads run work of their own, because a stack walk can cost as much as a short local transaction. Such a
+ * thread may still run part of a parallel stream, so it is inspected again while it has forked tasks, and otherwise once a
+ * second per process after a burst of 1,000. Threads that run submitted tasks are always inspected. Thread-safe.
  */
 public final class RunningTasks {
 
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long BURST_NANOS = 1_000 * INTERVAL_NANOS;
 
     private static final ThreadLocal<@Nullable Source> LAST = new ThreadLocal<>();
@@ -24,7 +24,11 @@ public final class RunningTasks {
     /** Returns where the current thread's task comes from. */
     public static Source source() {
         Source last = LAST.get();
-        if (last != null && !last.isSubmitted() && !ForkJoinTask.inForkJoinPool() && !tryAcquireInspection()) {
+        if (last != null
+                && !last.isSubmitted()
+                && !ForkJoinTask.inForkJoinPool()
+                && ForkJoinTask.getQueuedTaskCount() == 0
+                && !tryAcquireInspection()) {
             return last;
         }
         RunningTask task = RunningTask.inspect();
