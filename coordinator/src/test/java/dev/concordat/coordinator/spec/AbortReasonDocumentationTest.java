@@ -31,6 +31,7 @@ class AbortReasonDocumentationTest {
             "invalid-request",
             "keep-alive",
             "lock-held",
+            "no-cache",
             "no-response",
             "no-store",
             "not-found",

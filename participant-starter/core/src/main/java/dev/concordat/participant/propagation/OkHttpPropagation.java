@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.http.CallTarget;
 import java.io.IOException;
 import java.util.Collections;
@@ -79,6 +80,9 @@ public final class OkHttpPropagation {
         boolean keepBound = task.isPresent();
         try {
             rejectWebSocketIfStrict(chain.request());
+            if (!seenAtStart && call.isEmpty()) {
+                checkUnknownOrigin(chain.request());
+            }
             Response response = call.isPresent() ? call.get().run(chain) : chain.proceed(chain.request());
             keepBound &= call.isEmpty() || !isEndless(response);
             return response;
@@ -96,6 +100,21 @@ public final class OkHttpPropagation {
             } else {
                 binding.close();
             }
+        }
+    }
+
+    /** Checks a call of a client whose event listener was replaced, so that {@code enqueue} could not pass its context. */
+    private void checkUnknownOrigin(Request request) throws IOException {
+        // OkHttp renames the thread of any executor while it runs an enqueued call.
+        boolean enqueued = Thread.currentThread().getName().startsWith("OkHttp ");
+        if (calls.isStrict()
+                && enqueued
+                && !ThreadBinding.hasContext()
+                && calls.isListed(request.url().uri())) {
+            throw new IOException("concordat.strict=true rejects the call to "
+                    + CallTarget.of(request.url().uri())
+                    + ", because the client's event listener was replaced, so it cannot carry a global transaction."
+                    + " Call OkHttpPropagation.addTo(builder) after setting the listener");
         }
     }
 

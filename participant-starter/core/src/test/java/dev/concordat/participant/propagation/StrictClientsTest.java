@@ -20,6 +20,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -142,6 +145,32 @@ class StrictClientsTest {
         assertThatThrownBy(() -> new OkHttpBeanPostProcessor(StrictMode.ON, () -> okHttp)
                         .postProcessAfterInitialization(new OkHttpClient() {}, "subclass"))
                 .hasMessageContaining("rejects the bean 'subclass'");
+    }
+
+    @Test
+    void anEnqueuedCallWhoseListenerWasReplacedIsRejected() {
+
+        transaction.close();
+        CompletableFuture<String> result = new CompletableFuture<>();
+
+        okHttp.addTo(new OkHttpClient.Builder())
+                .eventListener(EventListener.NONE)
+                .build()
+                .newCall(new Request.Builder().url(server.url("/ok")).build())
+                .enqueue(new Callback() {
+                    @Override
+                    public void onResponse(Call call, Response response) {
+                        response.close();
+                        result.complete("sent");
+                    }
+
+                    @Override
+                    public void onFailure(Call call, IOException failure) {
+                        result.complete(failure.toString());
+                    }
+                });
+
+        assertThat(result.join()).contains("event listener");
     }
 
     @Test
