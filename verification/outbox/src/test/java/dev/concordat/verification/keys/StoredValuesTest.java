@@ -117,6 +117,12 @@ class StoredValuesTest {
 
     record Mixed(List<Means> means) {}
 
+    record Payer(String id) {}
+
+    record Split(Payer first, Charge second) {}
+
+    record Moved(String token, Payer payer) {}
+
     public static class Computed {
         public int cents;
         public boolean express;
@@ -157,6 +163,10 @@ class StoredValuesTest {
                 stored("{'old':{'id':'c1','cents':5}}", Wrapper.class, "$.old.id"),
                 stored("{'id':'c1','amount':5}", Aliased.class, "$.amount"),
                 stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'b'}]}", Mixed.class, "lacks token"),
+                stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'a'}]}", Mixed.class, "lacks token"),
+                stored("{'first':{'id':'a'},'second':{'id':'a'}}", Split.class, "$.second.id"),
+                stored("{'charge':{'chargeId':'c1','cents':5}}", Charge.class, "unknown $.charge and lacks chargeId"),
+                stored("{'id':'a','payer':{}}", Moved.class, "unknown $.id and lacks token"),
                 stored("{'chargeId':7,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':true,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':'c1','cents':'5'}", Charge.class, "$.cents has another type"),

@@ -29,6 +29,9 @@ final class ClassChanges {
     private static final String PROBE = "concordat-probe";
     private static final List<Object> INVALID = List.of(List.of(List.of(PROBE, PROBE), PROBE), PROBE);
 
+    /** Objects that look alike may have different classes. The limit keeps a long list from taking quadratic time. */
+    private static final int MAX_CHECKS_PER_SHAPE = 16;
+
     private enum Token {
         NULL,
         OBJECT,
@@ -43,8 +46,10 @@ final class ClassChanges {
     private final Map<String, Map<Object, Integer>> stored = new HashMap<>();
     private final Map<String, Map<Object, Integer>> current = new LinkedHashMap<>();
 
-    /** Objects with the same fields and differences need only one check. */
-    private final Set<List<Object>> checked = new HashSet<>();
+    private final Set<String> currentPaths = new HashSet<>();
+
+    /** The number of checked objects, by their fields and differences. */
+    private final Map<List<Object>, Integer> checked = new HashMap<>();
 
     private @Nullable Object document;
 
@@ -66,14 +71,19 @@ final class ClassChanges {
 
     private Optional<String> compare(String storedText, String currentText) {
         document = DOCUMENTS.readNullable(storedText, Object.class);
-        count(stored, "", document);
-        count(current, "", DOCUMENTS.readNullable(currentText, Object.class));
-        return check(List.of(new Slot("$", "", document, value -> document = value)), null);
+        Slot root = new Slot("$", "", document, value -> document = value);
+        count(stored, root, path -> {});
+        count(
+                current,
+                new Slot("$", "", DOCUMENTS.readNullable(currentText, Object.class), value -> {}),
+                currentPaths::add);
+        return check(List.of(root), null);
     }
 
-    private static void count(Map<String, Map<Object, Integer>> counts, String name, @Nullable Object value) {
-        counts.computeIfAbsent(name, key -> new HashMap<>()).merge(token(value), 1, Integer::sum);
-        slots(new Slot("", name, value, ignored -> {})).forEach(slot -> count(counts, slot.name(), slot.value()));
+    private static void count(Map<String, Map<Object, Integer>> counts, Slot slot, Consumer<String> paths) {
+        counts.computeIfAbsent(slot.name(), key -> new HashMap<>()).merge(token(slot.value()), 1, Integer::sum);
+        paths.accept(slot.path());
+        slots(slot).forEach(part -> count(counts, part, paths));
     }
 
     /** Checks the fields of one object, or the elements of one array, and then their contents. */
@@ -82,7 +92,12 @@ final class ClassChanges {
                 .filter(slot -> exceeds(stored, current, slot.name(), token(slot.value())))
                 .toList();
         List<String> names = lost.stream().map(Slot::name).distinct().toList();
-        if (!lost.isEmpty() && checked.add(List.of(names, object == null ? Set.of() : Set.copyOf(object.keySet())))) {
+        if (!lost.isEmpty()
+                && checked.merge(
+                                List.of(names, object == null ? Set.of() : Set.copyOf(object.keySet())),
+                                1,
+                                Integer::sum)
+                        <= MAX_CHECKS_PER_SHAPE) {
             Optional<String> change =
                     findRetyped(lost).or(() -> object == null ? Optional.empty() : findRenamed(lost, object));
             if (change.isPresent()) {
@@ -103,14 +118,17 @@ final class ClassChanges {
     }
 
     private Optional<String> findRenamed(List<Slot> lost, Map<String, @Nullable Object> object) {
-        List<Slot> gone = lost.stream().filter(slot -> surplus(slot.name()) > 0).toList();
+        // A field that has moved to another object leaves the count of its name unchanged.
+        List<Slot> gone = lost.stream()
+                .filter(slot -> surplus(slot.name()) > 0 || (!currentPaths.contains(slot.path()) && !isRead(slot)))
+                .toList();
         List<String> unknown =
                 gone.stream().filter(slot -> !isRead(slot)).map(Slot::path).toList();
         if (unknown.isEmpty()) {
             return Optional.empty();
         }
         List<String> missing = current.keySet().stream()
-                .filter(name -> surplus(name) < 0 && !object.containsKey(name) && isRead(name, object))
+                .filter(name -> !gained(name).isEmpty() && !object.containsKey(name) && isRead(name, object))
                 .toList();
         // Each of the other fields that are gone has filled a missing one, as its alias.
         return missing.size() > gone.size() - unknown.size()
@@ -122,9 +140,7 @@ final class ClassChanges {
     /** Whether one of the values that are new under the slot's name is a lossy conversion of its value. */
     private boolean isConverted(Slot slot) {
         Object token = token(slot.value());
-        List<Object> gained = current.getOrDefault(slot.name(), Map.of()).keySet().stream()
-                .filter(each -> exceeds(current, stored, slot.name(), each))
-                .toList();
+        List<Object> gained = gained(slot.name());
         if (token == Token.NULL) {
             return gained.contains(false) || gained.contains(BigDecimal.ZERO);
         }
@@ -150,6 +166,13 @@ final class ClassChanges {
         return token instanceof String text
                 && (gained.stream().anyMatch(each -> each instanceof String other && text.startsWith(other))
                         || isSwallowed(slot, PROBE));
+    }
+
+    /** Returns the values that are new under this name. */
+    private List<Object> gained(String name) {
+        return current.getOrDefault(name, Map.of()).keySet().stream()
+                .filter(each -> exceeds(current, stored, name, each))
+                .toList();
     }
 
     private boolean isRead(Slot slot) {
