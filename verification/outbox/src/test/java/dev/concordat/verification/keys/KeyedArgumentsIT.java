@@ -10,6 +10,7 @@ import jakarta.jms.MapMessage;
 import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
 import java.time.Clock;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -45,10 +46,31 @@ class KeyedArgumentsIT extends KeyedShop {
 
     interface Before {
         record Order(int items, int discount) {}
+
+        record Refund(int cents) {}
+
+        class Parcel {
+            int grams = 5;
+            boolean insured = true;
+        }
     }
 
     interface After {
         record Order(int items, int discount, boolean express, List<String> tags, Optional<String> note) {}
+
+        record Refund(int cents, @Nullable String reason) {
+            public Refund {
+                reason = reason == null ? "other" : reason;
+            }
+        }
+
+        class Parcel {
+            int grams = 5;
+            boolean insured = true;
+            boolean tracked = true;
+            DayOfWeek delivery = DayOfWeek.MONDAY;
+            Money fee = new Money(1, "EUR");
+        }
     }
 
     static class Placed extends ApplicationEvent {
@@ -132,6 +154,11 @@ class KeyedArgumentsIT extends KeyedShop {
                 values("event", new Placed(1, 1), new Placed(1, 2), new Placed(2, 1)),
                 values("JMS body", message(1), message(1), message(2)),
                 values("many to many", network(50), network(50), network(51)),
+                values(
+                        "record with a default",
+                        new Before.Refund(1),
+                        new After.Refund(1, null),
+                        new After.Refund(1, "late")),
                 values("shared and deep", nested(1), nested(1), nested(2)),
                 values(
                         "added fields",
@@ -147,6 +174,29 @@ class KeyedArgumentsIT extends KeyedShop {
 
         assertThat(compare(equal)).isOne();
         assertThatThrownBy(() -> compare(different)).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void addedFieldWithItsInitialValueRepeatsACall() {
+        After.Parcel later = new After.Parcel();
+        later.delivery = DayOfWeek.FRIDAY;
+        compare(new Before.Parcel());
+
+        assertThat(compare(new After.Parcel())).isOne();
+        assertThatThrownBy(() -> compare(later)).isInstanceOf(IdempotencyKeyReusedException.class);
+
+        storeAsRelease("{\"value\":\"42\"}");
+        assertThat(compare(new After.Parcel())).isEqualTo(42);
+        assertThatThrownBy(() -> compare(later)).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void fieldThatWasFalseDiffersFromItsInitialValue() {
+        Before.Parcel uninsured = new Before.Parcel();
+        uninsured.insured = false;
+        compare(uninsured);
+
+        assertThatThrownBy(() -> compare(new After.Parcel())).isInstanceOf(IdempotencyKeyReusedException.class);
     }
 
     @Test

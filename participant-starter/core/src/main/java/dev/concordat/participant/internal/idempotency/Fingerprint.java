@@ -28,6 +28,7 @@ final class Fingerprint {
     private final String hash;
     private final @Nullable String firstFormat;
     private final boolean hasNewEntity;
+    private final List<String> fieldNames;
 
     Fingerprint(List<@Nullable Object> arguments, Entities entities) {
         this.arguments = arguments;
@@ -35,6 +36,7 @@ final class Fingerprint {
         ValueGraph graph = new ValueGraph(arguments, entities, false);
         this.hash = graph.hash(field -> true);
         this.hasNewEntity = graph.hasNewEntity();
+        this.fieldNames = graph.fieldNames();
         ValueGraph first = new ValueGraph(arguments, entities, true);
         this.firstFormat = first.fitsFirstFormat() ? first.hash(field -> false) : null;
     }
@@ -51,8 +53,18 @@ final class Fingerprint {
                 : List.of(hash);
     }
 
-    boolean matches(List<String> stored) {
-        return stored.contains(hash);
+    /** Returns the names to store with the result, which tell a later call the fields that a deployment has added. */
+    List<String> fieldNames() {
+        return fieldNames;
+    }
+
+    boolean matches(StoredResults.Request stored) {
+        return stored.arguments().contains(hash)
+                || (stored.fields() != null
+                        && stored.arguments()
+                                .contains(new ValueGraph(arguments, entities, false)
+                                        .withInitialValues(Set.copyOf(stored.fields()))
+                                        .hash(field -> true)));
     }
 
     /** Compares with the row of a running call or of an older starter. Arguments that the column cannot describe match. */
@@ -60,8 +72,13 @@ final class Fingerprint {
         if (firstFormat == null || firstFormat.equals(stored)) {
             return true;
         }
-        // A deployment may have added any of the fields that have their default value.
         ValueGraph graph = new ValueGraph(arguments, entities, true);
+        return matchesWithoutDefaults(graph, stored)
+                || matchesWithoutDefaults(graph.withInitialValues(Set.of()), stored);
+    }
+
+    /** A deployment may have added any of the fields that have their default value. */
+    private static boolean matchesWithoutDefaults(ValueGraph graph, String stored) {
         Set<Field> defaults = new LinkedHashSet<>();
         String withoutDefaults = graph.hash(field -> {
             defaults.add(field);

@@ -21,7 +21,7 @@ record KeyedCall(
 
     /** Returns what is stored with the result, for comparing later calls. */
     StoredResults.Request request() {
-        return new StoredResults.Request(arguments.afterCall(), origin);
+        return new StoredResults.Request(arguments.afterCall(), arguments.fieldNames(), origin);
     }
 
     /** Rejects this call unless it repeats the one that has the key. */
@@ -35,7 +35,7 @@ record KeyedCall(
                     + " with withName(...) or @GlobalTransactional(name = ...). For beans of one class, put a name"
                     + " in the key, as in \"channel + ':' + #id\"");
         }
-        if (!(first == null ? arguments.matchesColumn(row.argumentsHash()) : arguments.matches(first.arguments()))) {
+        if (!(first == null ? arguments.matchesColumn(row.argumentsHash()) : arguments.matches(first))) {
             throw new IdempotencyKeyReusedException(row.transaction(), operation);
         }
     }

@@ -57,8 +57,12 @@ record StoredResults(
      * What a repeated call is compared with.
      *
      * @param arguments the accepted hashes, see {@link Fingerprint}
+     * @param fields the names of the fields that the arguments had
      */
-    record Request(List<String> arguments, @Nullable Origin origin) {}
+    record Request(
+            List<String> arguments,
+            @Nullable List<String> fields,
+            @Nullable Origin origin) {}
 
     /** The status and headers of a {@code ResponseEntity}, which Jackson cannot create. */
     record ResponseHead(int status, Map<String, List<String>> headers) {}

@@ -6,12 +6,16 @@ import java.lang.reflect.Modifier;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -40,6 +44,9 @@ final class ValueGraph {
 
     /** The nodes that lead to no cycle, each after its parts. */
     private final List<Node> acyclic = new ArrayList<>();
+
+    /** The fields that count as having their default, although it is not zero. */
+    private final Set<Part> initial = new HashSet<>();
 
     private boolean hasReference;
     private boolean hasNewEntity;
@@ -84,6 +91,48 @@ final class ValueGraph {
 
     boolean hasNewEntity() {
         return hasNewEntity;
+    }
+
+    /** Returns the names of all fields, whatever their values. */
+    List<String> fieldNames() {
+        Set<String> names = new TreeSet<>();
+        for (Node node : composites) {
+            node.parts.stream()
+                    .map(Part::field)
+                    .filter(Objects::nonNull)
+                    .forEach(field -> names.add(name(node, field)));
+        }
+        return List.copyOf(names);
+    }
+
+    private static String name(Node owner, Field field) {
+        return Objects.requireNonNull(owner.composite).getClass().getSimpleName() + "." + field.getName();
+    }
+
+    /** Lets {@link #hash} also omit a field that has its initial value, unless it has one of these names. */
+    ValueGraph withInitialValues(Set<String> except) {
+        var unused = hash(field -> true);
+        Map<String, String> descriptions = new HashMap<>();
+        for (Node node : composites) {
+            for (Part part : node.parts) {
+                Field field = part.field();
+                if (field != null && !except.contains(name(node, field))) {
+                    String expected =
+                            descriptions.computeIfAbsent(name(node, field), key -> describeInitial(node, field));
+                    if (part.node().description.equals(expected)) {
+                        initial.add(part);
+                    }
+                }
+            }
+        }
+        return this;
+    }
+
+    private String describeInitial(Node owner, Field field) {
+        Object value = InitialValues.of(Objects.requireNonNull(owner.composite), field);
+        ValueGraph graph = new ValueGraph(Collections.singletonList(value), entities, firstFormat);
+        var unused = graph.hash(each -> true);
+        return graph.node(value).description;
     }
 
     private Node node(@Nullable Object value) {
@@ -204,7 +253,8 @@ final class ValueGraph {
             String text = part.node().description;
             if (field == null) {
                 elements.add(text);
-            } else if (!text.equals(SimpleValues.ABSENT) && !(isDefault(field, text) && omitsDefault.test(field))) {
+            } else if (!text.equals(SimpleValues.ABSENT)
+                    && !((isDefault(field, text) || initial.contains(part)) && omitsDefault.test(field))) {
                 fields.add(field.getName() + ":" + text);
             }
         }

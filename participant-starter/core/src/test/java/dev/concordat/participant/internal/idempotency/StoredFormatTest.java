@@ -85,7 +85,9 @@ class StoredFormatTest {
     @Test
     void resultIsStoredWithItsRequest() {
         var request = new StoredResults.Request(
-                List.of("hash"), new Origin("bank", "com.example.Bank", "pay", "1", "lambda"));
+                List.of("hash"),
+                List.of("Deposit.cents"),
+                new Origin("bank", "com.example.Bank", "pay", "1", "lambda"));
         String stored = golden.getProperty("result");
 
         assertThat(Json.wire().readNullable(results.write(TRANSACTION, new Deposit(5, null), request), Map.class))
