@@ -12,6 +12,7 @@ import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
+import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import dev.concordat.verification.counter.Release;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -78,6 +80,28 @@ class SuspendedSagaIT {
             if (argument.equals("body fails")) {
                 throw new IllegalStateException(argument);
             }
+        }
+
+        @GlobalTransactional(resume = "#saga", idempotencyKey = "#saga")
+        public void approveOnce(String saga, String argument) {}
+    }
+
+    record Payer(String account) {}
+
+    record Charge(String chargeId) {}
+
+    static class Payments {
+
+        @TccBranch(name = "pay", cancel = "refund")
+        public Charge pay(String trip, Payer payer) {
+            return new Charge("c1");
+        }
+
+        void refund(String trip, Payer payer, Charge charge) {
+            SharedServers.execute(
+                    DATABASE,
+                    "insert into journal (trip, entry) values ('%s', 'refund %s to %s')"
+                            .formatted(trip, charge.chargeId(), payer.account()));
         }
     }
 
@@ -115,7 +139,8 @@ class SuspendedSagaIT {
     }
 
     private static ConfigurableApplicationContext start(Map<String, String> settings) {
-        return Applications.start(settings, TripService.class, Agency.class, Approvals.class, Validation.class);
+        return Applications.start(
+                settings, TripService.class, Agency.class, Approvals.class, Validation.class, Payments.class);
     }
 
     @AfterEach
@@ -135,6 +160,43 @@ class SuspendedSagaIT {
         assertThatThrownBy(() -> approvals.approve(id, "body fails")).hasMessage("body fails");
 
         awaitJournal("try a", "cancel a after 0");
+    }
+
+    @Test
+    void keyStaysFreeUntilTheBodyRuns() {
+        Approvals approvals = AGENCY.getBean(Approvals.class);
+        String id = agency.beginLong(trip, "a, suspend");
+
+        assertThatThrownBy(() -> approvals.approveOnce(id, "invalid")).hasMessage("invalid");
+        approvals.approveOnce(id, "cached");
+        approvals.approveOnce(id, "valid");
+
+        awaitConfirmed("a");
+    }
+
+    /** Editing the stored JSON has the effect of a deployment that changes the class. */
+    @ParameterizedTest
+    @CsvSource({
+        "result, chargeId, reference, chargeId",
+        "arguments, account, iban, account",
+        "result, \"c1\", 17, chargeId"
+    })
+    void cancelWaitsUntilItsStoredValueFitsTheClass(String column, String current, String stored, String field) {
+        String id = global.execute(SAGA, saga -> {
+            agency.begin(trip, "a, suspend");
+            AGENCY.getBean(Payments.class).pay(trip, new Payer("p1"));
+            return Objects.requireNonNull(saga).id().value();
+        });
+        String edit = "update concordat_tcc set %1$s = replace(%1$s, '%2$s', '%3$s') where transaction_id = '%4$s'";
+        SharedServers.execute(DATABASE, edit.formatted(column, current, stored, id));
+
+        assertThatThrownBy(() -> agency.resume(trip, id, "fail")).hasMessageContaining("planned");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(view(id).toString()).contains(field));
+        assertThat(journal()).containsExactly("try a");
+
+        SharedServers.execute(DATABASE, edit.formatted(column, stored, current, id));
+        awaitJournal("try a", "refund c1 to p1", "cancel a after 0");
     }
 
     @Test

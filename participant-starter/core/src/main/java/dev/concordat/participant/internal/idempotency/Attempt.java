@@ -98,7 +98,8 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             throw thrown;
         }
         if (mayCommit()) {
-            boolean failed = Failures.isFailure(results.valueOf(result))
+            boolean failed = RollbackRules.isBeforeBody(scope, options)
+                    || Failures.isFailure(results.valueOf(result))
                     || (!hadErrorStatus && Failures.hasErrorStatus(options.idempotencyArguments()));
             failedWithoutWork = failed && endsWithoutWork(options);
         }

@@ -20,7 +20,7 @@ public final class RollbackRules {
     }
 
     /** Whether a call has resumed a saga, and its body has not started. Its failure then ends only this call, whatever the exception. */
-    static boolean isBeforeBody(BranchScope scope, GlobalTransactionOptions options) {
+    public static boolean isBeforeBody(BranchScope scope, GlobalTransactionOptions options) {
         return options.resume() != null
                 && scope.saga().filter(SagaContext::isBeforeBody).isPresent();
     }
