@@ -73,7 +73,9 @@ public final class Monitoring {
         alerts().forEach(alert -> metrics.addAll(metricsOf(alert.expression())));
         ofTheDashboard().forEach(expression -> metrics.addAll(metricsOf(expression)));
         metrics.remove("up");
-        metrics.removeIf(name -> name.startsWith("concordat_prepared_") || name.startsWith("concordat_outbox_"));
+        metrics.removeIf(name -> name.startsWith("concordat_prepared_")
+                || name.startsWith("concordat_outbox_")
+                || name.startsWith("concordat_contextless_"));
         return metrics;
     }
 

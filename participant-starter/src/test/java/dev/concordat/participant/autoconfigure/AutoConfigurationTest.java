@@ -203,7 +203,8 @@ class AutoConfigurationTest {
     private static <T> T stub(Class<T> type, String name, Object response) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
-                    case "isWrapperFor" -> false;
+                    case "isWrapperFor", "isClosed" -> false;
+                    case "getAutoCommit" -> true;
                     case "hashCode" -> System.identityHashCode(self);
                     case "equals" ->
                         System.identityHashCode(self) == System.identityHashCode(Objects.requireNonNull(arguments)[0]);

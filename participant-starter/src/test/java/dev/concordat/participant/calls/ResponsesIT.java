@@ -64,7 +64,7 @@ class ResponsesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/callable/a", "/mono-here/a", "/deferred/a", "/future/a"})
+    @ValueSource(strings = {"/callable/a", "/mono-here/a", "/mono-elsewhere/a", "/deferred/a", "/future/a"})
     void workWithTheContextIsReportedFromAnyThread(String path) throws Exception {
         HttpResponse<String> response = call(path);
 
@@ -74,10 +74,9 @@ class ResponsesIT {
         assertThat(bank.prepared()).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"/future-elsewhere/a", "/mono-elsewhere/a"})
-    void workWithoutTheContextCausesARefusal(String path) throws Exception {
-        HttpResponse<String> response = call(path);
+    @Test
+    void workWithoutTheContextCausesARefusal() throws Exception {
+        HttpResponse<String> response = call("/future-elsewhere/a");
 
         if (response.statusCode() < 400) {
             assertThat(branches(response))
