@@ -120,6 +120,7 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
             strings = {
                 "select balance from rich",
                 "select total()",
+                "select trim(leading ('0') from substring(balance from 1 for (3))) from wallet",
                 "select w.balance rate from wallet w left join note n on (n.id = w.id) where extract(year from now()) > 0 and w.id in (1, 2)",
                 "with recursive c (n) as (select 1 union all select n + 1 from c where n < 2) select max(balance) from c, wallet",
                 "(select cast(sum(balance) over (order by id) as decimal(9, 0)) from (select * from wallet) d limit 1)",

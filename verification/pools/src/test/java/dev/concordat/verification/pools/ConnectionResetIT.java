@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -141,6 +142,27 @@ class ConnectionResetIT {
                     .hasStackTraceContaining("temporary");
 
             shop.inspector.assertUnchanged("a refused vote");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void connectionIsRestoredIfARejectionSkipsTheApplicationsReset(Server server) throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, true), "concordat.participant.snapshots=true")) {
+            assertThatThrownBy(() -> shop.bean(GlobalTransactionTemplate.class)
+                            .execute(DEFAULTS.withSnapshot("shop"), transaction -> {
+                                try (Connection connection =
+                                        shop.bean(DataSource.class).getConnection()) {
+                                    connection.setAutoCommit(false);
+                                    insertAndCommit(connection);
+                                    connection.setAutoCommit(true);
+                                    return true;
+                                } catch (SQLException e) {
+                                    throw new IllegalStateException(e);
+                                }
+                            }))
+                    .hasMessageContaining("a snapshot is read-only");
+            shop.inspector.assertUnchanged("a rejected write");
         }
     }
 

@@ -55,6 +55,10 @@ public final class EnlistingConnection extends InterceptingConnection implements
         detector.markAcquiredByIndependentCode();
     }
 
+    void restoreIfChanged() {
+        target.restoreIfChanged();
+    }
+
     @Override
     public void setAutoCommit(boolean enabled) throws SQLException {
         transaction.setAutoCommit(enabled);

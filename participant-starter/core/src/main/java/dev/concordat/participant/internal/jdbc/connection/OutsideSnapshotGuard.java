@@ -2,17 +2,24 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails a consistent read that gets rows from a DataSource that does not participate. Its writes, and all its work outside
@@ -29,18 +36,34 @@ public final class OutsideSnapshotGuard {
         this.enlistment = enlistment;
     }
 
-    /** Whether the result of {@link #wrap} can still be injected by the DataSource's class. */
+    /** Whether the result of {@link #wrap} is of the DataSource's class. A final method would run on the proxy's empty fields. */
     public static boolean keepsClassOf(DataSource dataSource) {
-        return !Modifier.isFinal(dataSource.getClass().getModifiers());
+        Class<?> type = AopUtils.getTargetClass(dataSource);
+        return !Modifier.isFinal(dataSource.getClass().getModifiers())
+                && Arrays.stream(type.getDeclaredConstructors())
+                        .anyMatch(constructor -> !Modifier.isPrivate(constructor.getModifiers()))
+                && Arrays.stream(type.getMethods())
+                        .filter(method -> method.getDeclaringClass() != Object.class)
+                        .map(Method::getModifiers)
+                        .noneMatch(modifiers -> Modifier.isFinal(modifiers) && !Modifier.isStatic(modifiers));
     }
 
     /** Returns a guarded proxy of the DataSource. */
     public DataSource wrap(DataSource dataSource) {
+        Field hikariPool = ReflectionUtils.findField(dataSource.getClass(), "pool");
+        boolean sharesPool = hikariPool != null
+                && hikariPool.getDeclaringClass().getName().equals("com.zaxxer.hikari.HikariDataSource")
+                && keepsClassOf(dataSource)
+                && hikariPool.trySetAccessible();
         return (DataSource) proxy(dataSource, keepsClassOf(dataSource), call -> {
             boolean guarded = call.getMethod().getName().equals("getConnection")
                     && SnapshotGuard.currentRead().isPresent()
                     && !isBehindEnlistingWrapper();
             Object result = call.proceed();
+            if (sharesPool && call instanceof ProxyMethodInvocation invocation) {
+                // Spring Boot's pool metrics read this field of the bean, which HikariCP sets on first use.
+                Objects.requireNonNull(hikariPool).set(invocation.getProxy(), hikariPool.get(dataSource));
+            }
             return guarded && result instanceof Connection connection ? wrap(connection) : result;
         });
     }

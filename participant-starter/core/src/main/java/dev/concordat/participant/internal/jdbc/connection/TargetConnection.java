@@ -20,6 +20,7 @@ final class TargetConnection implements ApplicationConnection {
     private boolean readOnlyRequested;
     private boolean unwrapped;
     private boolean restoreOnClose;
+    private boolean restoreIfChanged;
     private SessionState session = SessionState.INITIAL;
 
     TargetConnection(SessionGuard guard, ConnectionSupplier replacements) {
@@ -49,9 +50,14 @@ final class TargetConnection implements ApplicationConnection {
         restoreOnClose = true;
     }
 
+    /** Makes {@link #close} undo the settings that the application has not reset. */
+    void restoreIfChanged() {
+        restoreIfChanged = true;
+    }
+
     /** Closes the connection. Undoing its own changes is otherwise left to the application and its pool. */
     void close() throws SQLException {
-        if (restoreOnClose) {
+        if (restoreOnClose || (restoreIfChanged && borrowed().isChanged())) {
             borrowed().close();
         } else {
             current().close();

@@ -74,7 +74,7 @@ public final class EnlistingPostProcessor implements BeanPostProcessor, Ordered 
         };
     }
 
-    /** A bean that is declared with a final class may be injected by that class, so it is replaced only if snapshots are on. */
+    /** A bean whose class cannot be proxied may be injected by that class, so it is replaced only if snapshots are on. */
     private DataSource guardExcluded(String name, String beanName, DataSource dataSource) {
         boolean replaceable = OutsideSnapshotGuard.keepsClassOf(dataSource)
                 || beans.containsBean(SNAPSHOT_ORDERS)

@@ -116,6 +116,11 @@ public final class BorrowedConnection implements AutoCloseable {
         connection.abort(executor);
     }
 
+    /** Whether a setting differs from what was found. */
+    public boolean isChanged() {
+        return autoCommit.changed || readOnly.changed || isolation.changed || networkTimeout.changed;
+    }
+
     /** Records a change to the session that cannot be undone. */
     public void discardOnClose() {
         discardOnClose = true;

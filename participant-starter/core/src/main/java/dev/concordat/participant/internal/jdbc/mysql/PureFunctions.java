@@ -14,6 +14,7 @@ final class PureFunctions {
             all and any as asc between by case columns cube default desc distinct distinctrow div else elseif end escape except
             exists group grouping if in index intersect interval into is key like member minus mod not of offset on or over
             partition range regexp return rlike rollup row rows sets some then to union until using values when while window xor
+            both for leading trailing
             """;
 
     private static final String TYPES = """

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
+import static org.mockito.Mockito.when;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.verification.support.ClosedPort;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.jdbc.metadata.HikariDataSourcePoolMetadata;
 import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -46,6 +51,42 @@ class EnlistingPostProcessorTest {
 
         verify(dataSources).register("reports", server, DataSourceRole.EXCLUDED);
         assertThat(enlistmentStatus.hasNoParticipatingDatabase()).isTrue();
+    }
+
+    @Test
+    void excludedDataSourceThatCannotBeSubclassedStillWorks() {
+        assertThat(postProcess(new PrivateConstructor(), "reports")).isInstanceOf(PrivateConstructor.class);
+        assertThat(((FinalMethod) postProcess(new FinalMethod(server), "reports")).target())
+                .isSameAs(server);
+    }
+
+    private static class PrivateConstructor extends DelegatingDataSource {}
+
+    static class FinalMethod extends DelegatingDataSource {
+        private final DataSource target;
+
+        FinalMethod(DataSource target) {
+            this.target = target;
+        }
+
+        public final DataSource target() {
+            return target;
+        }
+    }
+
+    @Test
+    void excludedHikariPoolKeepsItsMetrics() throws SQLException {
+        DataSource driver = mock();
+        when(driver.getConnection()).thenAnswer(call -> mock(Connection.class));
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(driver);
+            HikariDataSource bean = (HikariDataSource) postProcess(pool, "reports");
+
+            Connection connection = bean.getConnection();
+
+            assertThat(new HikariDataSourcePoolMetadata(bean).getActive()).isOne();
+            connection.close();
+        }
     }
 
     @Test
