@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.properties.ThreadsProperties;
 import dev.concordat.participant.internal.threads.AsyncPostProcessor;
 import dev.concordat.participant.internal.threads.BulkheadPostProcessor;
@@ -18,6 +19,7 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /**
  * Propagates global transactions to the threads of executors, {@code @Async} methods, circuit breakers and bulkheads.
@@ -30,8 +32,11 @@ class ThreadsAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ExecutorPostProcessor concordatExecutorPostProcessor(ObjectProvider<ThreadsProperties> properties) {
-        return new ExecutorPostProcessor(() -> properties.getObject().excludedExecutors());
+    static ExecutorPostProcessor concordatExecutorPostProcessor(
+            ObjectProvider<ThreadsProperties> properties, Environment environment) {
+        return new ExecutorPostProcessor(
+                () -> properties.getObject().excludedExecutors(),
+                StrictMode.of(environment).strict());
     }
 
     @Bean

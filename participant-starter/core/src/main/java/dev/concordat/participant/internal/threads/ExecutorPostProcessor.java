@@ -1,8 +1,11 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
+import dev.concordat.participant.internal.http.Fields;
 import java.util.Set;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -31,10 +34,20 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(ExecutorPostProcessor.class);
 
     private final Supplier<Set<String>> excluded;
+    private final boolean strict;
 
     /** Creates a post-processor under which the beans with these names run their tasks outside any transaction. */
-    public ExecutorPostProcessor(Supplier<Set<String>> excluded) {
+    public ExecutorPostProcessor(Supplier<Set<String>> excluded, boolean strict) {
         this.excluded = excluded;
+        this.strict = strict;
+    }
+
+    /** Creates threads that are outside any transaction unless a task binds one. */
+    private record OutsideThreads(ThreadFactory delegate) implements ThreadFactory {
+        @Override
+        public Thread newThread(Runnable worker) {
+            return delegate.newThread(withoutTransaction(worker));
+        }
     }
 
     /** Applies the starter's decorator around the executor's existing one. */
@@ -47,6 +60,15 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     }
 
     @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof ThreadPoolTaskExecutor executor
+                && Fields.read(executor, "threadFactory") instanceof ThreadFactory threads) {
+            executor.setThreadFactory(new OutsideThreads(threads));
+        }
+        return bean;
+    }
+
+    @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ThreadPoolTaskScheduler scheduler) {
             decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::wrapScheduled);
@@ -56,13 +78,28 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
         } else if (bean instanceof ConcurrentTaskScheduler scheduler) {
             decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::wrapScheduled);
         } else if (bean instanceof ThreadPoolTaskExecutor executor) {
-            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
+            decorate(
+                    bean,
+                    name,
+                    executor::setTaskDecorator,
+                    task -> wrap(task, executor.getThreadPoolExecutor().getThreadFactory() instanceof OutsideThreads));
         } else if (bean instanceof SimpleAsyncTaskExecutor executor) {
             decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
         } else if (bean instanceof ConcurrentTaskExecutor executor) {
-            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::wrap);
+            decorate(bean, name, executor::setTaskDecorator, task -> wrap(task, false));
         }
         return bean;
+    }
+
+    /**
+     * Leaves a task from outside a transaction unchanged where possible, because a priority queue or a rejection handler
+     * depends on its type.
+     */
+    private Runnable wrap(Runnable task, boolean threadsAreOutside) {
+        boolean unchanged = (threadsAreOutside || task instanceof Comparable)
+                && BranchScope.current().isEmpty()
+                && !(strict && Handover.lacksContext(true));
+        return unchanged ? task : PropagatingExecutor.wrap(task);
     }
 
     /**

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -42,7 +43,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Timeout(60)
 class ExecutorPostProcessorTest {
 
-    private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"));
+    private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"), false);
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
             BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
@@ -146,6 +147,46 @@ class ExecutorPostProcessorTest {
                 .isEmpty();
         assertThat(inScope(executor, BranchScope::current)).isEmpty();
         assertThat(scope.tasks().wasAnySubmitted()).isFalse();
+    }
+
+    @Test
+    void rejectionHandlerReceivesATaskFromOutsideAScopeUnchanged() throws Exception {
+        List<Runnable> rejected = new ArrayList<>();
+        ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+        executor.setRejectedExecutionHandler((task, pool) -> rejected.add(task));
+        processor.postProcessBeforeInitialization(executor, "other");
+        executor.initialize();
+        processor.postProcessAfterInitialization(executor, "other");
+        assertThat(inScope(executor, BranchScope::current)).containsSame(scope);
+        assertThat(executor.submit(ThreadBinding::hasContext).get()).isTrue();
+        executor.shutdown();
+        Runnable late = () -> {};
+
+        executor.execute(late);
+
+        assertThat(rejected).containsExactly(late);
+    }
+
+    @Test
+    void priorityQueueOrdersTasksFromOutsideAScope() {
+        PriorityQueue<Runnable> queue = new PriorityQueue<>();
+        ConcurrentTaskExecutor executor = new ConcurrentTaskExecutor(queue::add);
+        processor.postProcessAfterInitialization(executor, "other");
+
+        executor.execute(new Job(2));
+        executor.execute(new Job(1));
+
+        assertThat(queue.peek()).isEqualTo(new Job(1));
+    }
+
+    private record Job(int priority) implements Runnable, Comparable<Job> {
+        @Override
+        public void run() {}
+
+        @Override
+        public int compareTo(Job other) {
+            return Integer.compare(priority, other.priority);
+        }
     }
 
     @Test
