@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
  * thread unless a known framework or library has started it, because an unknown one may be the application itself.
  *
  * @param pooled whether the thread runs other tasks before and after this one
+ * @param jdkPool whether it belongs to a JDK pool, to which the application may also submit tasks
  * @param declaration where the task is declared; null if it has no application code
  */
 public record RunningTask(
-        Source source, boolean pooled, @Nullable TaskDeclaration declaration) {
+        Source source,
+        boolean pooled,
+        boolean jdkPool,
+        @Nullable TaskDeclaration declaration) {
 
     /** Where a task comes from. */
     public enum Source {
@@ -63,6 +67,7 @@ public record RunningTask(
 
         private Source source = Source.THREAD;
         private boolean pooled;
+        private boolean jdkPool;
         private boolean completesFuture;
         private @Nullable TaskDeclaration declaration;
 
@@ -106,6 +111,7 @@ public record RunningTask(
                     || type.equals("kotlinx.coroutines.scheduling.CoroutineScheduler$Worker")) {
                 begin(Source.EXECUTOR);
                 pooled = true;
+                jdkPool |= type.startsWith("java.");
             } else if (!identified && type.equals(JDK + "CompletableFuture")) {
                 completesFuture |= frame.getMethodName().equals("postComplete");
             } else if (!identified && source == Source.THREAD && runsOneTask(type)) {
@@ -132,7 +138,8 @@ public record RunningTask(
 
         /** The next stage of a future is the application's, although none of its code is on the stack yet. */
         RunningTask result() {
-            return new RunningTask(identified || completesFuture ? source : Source.ENTRY_POINT, pooled, declaration);
+            return new RunningTask(
+                    identified || completesFuture ? source : Source.ENTRY_POINT, pooled, jdkPool, declaration);
         }
     }
 }

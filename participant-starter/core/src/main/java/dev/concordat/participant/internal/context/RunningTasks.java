@@ -32,9 +32,11 @@ public final class RunningTasks {
             return last;
         }
         RunningTask task = RunningTask.inspect();
-        // A pool that has run a submitted task may do so again, whatever it runs in between.
-        boolean shared = last == Source.EXECUTOR || last == Source.CLIENT;
-        if (!shared) {
+        // A pool that has run a submitted task may do so again, whatever it runs in between. A JDK pool that runs
+        // scheduled methods or listeners may do so at any time.
+        if (task.jdkPool() && task.source() != Source.REACTOR) {
+            LAST.set(Source.EXECUTOR);
+        } else if (last != Source.EXECUTOR && last != Source.CLIENT) {
             LAST.set(task.source());
         }
         return task.source();

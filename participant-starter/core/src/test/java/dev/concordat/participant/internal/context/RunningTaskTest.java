@@ -10,6 +10,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -54,6 +55,20 @@ class RunningTaskTest {
 
         assertThat(pipeline.subscribeOn(Schedulers.boundedElastic()).block()).isEqualTo(Source.REACTOR);
         assertThat(pool.submit(() -> pipeline.block()).get()).isEqualTo(Source.EXECUTOR);
+    }
+
+    @Test
+    void busyProcessFindsATaskOnAPoolThatHasRunAScheduledMethod() throws Exception {
+        pool.submit(new ScheduledMethodRunnable(this, getClass().getDeclaredMethod("checkOften")))
+                .get();
+
+        assertThat(pool.submit(() -> RunningTasks.source()).get()).isEqualTo(Source.EXECUTOR);
+    }
+
+    void checkOften() {
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(RunningTasks.source()).isEqualTo(Source.ENTRY_POINT);
+        }
     }
 
     @Test
