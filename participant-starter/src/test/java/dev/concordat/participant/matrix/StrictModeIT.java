@@ -274,6 +274,37 @@ class StrictModeIT {
     }
 
     @Test
+    void subscribersCallbackParticipates() {
+        CompletableFuture<String> written = new CompletableFuture<>();
+
+        assertThatThrownBy(() -> global.alone(() -> {
+                    post("a")
+                            .publishOn(Schedulers.boundedElastic())
+                            .doFinally(signal -> written.complete(""))
+                            .subscribe(ledger::write);
+                    written.join();
+                    throw new IllegalStateException("after all");
+                }))
+                .hasMessage("after all");
+
+        assertThat(matrix.settledRows()).isEmpty();
+    }
+
+    @Test
+    void reactorDoesNotHideALostContext() {
+        Mono<String> delayedCall = Mono.delay(Duration.ofMillis(1)).then(post("b"));
+
+        assertRejected(on(Runner.JDK_POOL, () -> slowWrite("a").block()), "Ledger.write(");
+        assertRejected(on(Runner.JDK_POOL, () -> delayedCall.block()), "a call to");
+        assertThat(on(Runner.JDK_POOL, GlobalTransactionContext.outside(() -> {
+                    slowWrite("c").block();
+                })))
+                .isNull();
+
+        assertThat(matrix.settledRows()).containsExactly("c");
+    }
+
+    @Test
     void unobservedFailureAbortsEvenBeforeTheFirstWrite() {
         assertThatThrownBy(() -> global.alone(() -> {
                     ledger.write("a");

@@ -229,6 +229,23 @@ class ThreadsIT {
                 post("debit").flatMap(response -> post("credit")).toFuture().join());
     }
 
+    @Test
+    void stagesOfAPipelinesFutureParticipate() {
+        Mono<String> onAnotherThread = Mono.fromCallable(() -> write("b")).subscribeOn(Schedulers.boundedElastic());
+
+        assertJoins(() -> {
+            Sinks.One<String> start = Sinks.one();
+            CompletableFuture<String> last = start.asMono()
+                    .flatMap(this::post)
+                    .toFuture()
+                    .thenCompose(response -> onAnotherThread.toFuture())
+                    .thenCompose(text -> post("c").toFuture())
+                    .thenApply(this::write);
+            start.tryEmitValue("a").orThrow();
+            last.join();
+        });
+    }
+
     private Mono<String> post(String text) {
         return matrix.bean(WebClient.Builder.class)
                 .build()

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.hibernate.CachePostProcessor;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
+import dev.concordat.participant.internal.threads.ContextlessPipelines;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -56,6 +57,13 @@ class LibraryHooksAutoConfiguration {
         @ConditionalOnMissingBean
         static ReactorPropagation concordatReactorPropagation() {
             return new ReactorPropagation();
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        @ConditionalOnProperty(name = "concordat.strict", havingValue = "true")
+        static ContextlessPipelines concordatContextlessPipelines() {
+            return new ContextlessPipelines();
         }
     }
 }

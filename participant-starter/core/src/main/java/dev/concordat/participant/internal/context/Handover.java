@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Handover {
 
+    /** Set by a library while it runs work that a task without a context has started. */
+    public static final ThreadLocal<Boolean> PROPAGATED_LOSS = new ThreadLocal<>();
+
     private static final Handover OUTSIDE = new Handover(null);
     private static final Handover LOST = new Handover(ThreadOrigin.UNKNOWN);
 
@@ -34,6 +37,9 @@ public final class Handover {
     public static boolean lacksContext(boolean reactorPropagates) {
         if (ThreadBinding.hasContext()) {
             return false;
+        }
+        if (Boolean.TRUE.equals(PROPAGATED_LOSS.get())) {
+            return true;
         }
         if (ThreadBinding.isMarkedWithoutContext()) {
             return RunningTask.inspect().source() != Source.ENTRY_POINT;

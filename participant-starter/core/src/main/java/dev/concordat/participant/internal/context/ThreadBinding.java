@@ -26,6 +26,9 @@ public final class ThreadBinding implements BranchScope.Binding {
     /** Whether the scope applies to this thread only, so that libraries do not propagate it. */
     private boolean hidden;
 
+    /** Whether the thread continues the task of the previous binding. */
+    private boolean sameTask;
+
     private ThreadBinding(
             @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable ContextSnapshot snapshot) {
         this.scope = scope;
@@ -61,7 +64,7 @@ public final class ThreadBinding implements BranchScope.Binding {
 
     static @Nullable ContextSnapshot currentSnapshot() {
         ThreadBinding binding = CURRENT.get();
-        while (binding != null && binding.hidden) {
+        while (binding != null && binding.sameTask) {
             binding = binding.previous;
         }
         return binding == null ? null : binding.snapshot;
@@ -101,8 +104,15 @@ public final class ThreadBinding implements BranchScope.Binding {
 
     /** Keeps the scope on this thread, but hides it from libraries that would propagate it to others. */
     public static ThreadBinding pushHidden(BranchScope scope) {
-        ThreadBinding binding = push(scope, null);
+        ThreadBinding binding = pushAgain(scope);
         binding.hidden = true;
+        return binding;
+    }
+
+    /** Binds this thread's scope again, so that libraries propagate it but cannot take it away. */
+    public static ThreadBinding pushAgain(BranchScope scope) {
+        ThreadBinding binding = push(scope, null);
+        binding.sameTask = true;
         return binding;
     }
 

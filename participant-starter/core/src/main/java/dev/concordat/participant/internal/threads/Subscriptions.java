@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import java.lang.StackWalker.StackFrame;
 import java.time.Duration;
@@ -49,6 +50,13 @@ final class Subscriptions {
         };
     }
 
+    /** Marks a pipeline that a task without a context subscribes to, so that Reactor's threads do not hide that loss. */
+    static Publisher<Object> markIfContextless(Publisher<Object> source) {
+        return Handover.lacksContext(true) && Caller.find().application().isPresent()
+                ? Flux.from(source).contextWrite(context -> context.put(ContextlessPipelines.KEY, true))
+                : source;
+    }
+
     private static void subscribe(BranchScope scope, CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
         if (subscriber.currentContext().hasKey(BranchScope.CONTEXT_KEY)) {
             forward(source, subscriber);
@@ -56,9 +64,7 @@ final class Subscriptions {
         }
         Caller caller = Caller.find();
         if (caller.waits()) {
-            forward(
-                    source,
-                    new Participant(subscriber, scope, ContextSnapshot.capture().orElse(null), false));
+            new Participant(subscriber, scope, ContextSnapshot.capture().orElse(null), false).subscribeTo(source);
         } else if (!scope.policy().joinsSubscriptions()) {
             caller.application().ifPresent(Subscriptions::warn);
             BranchScope.Binding hidden = ThreadBinding.pushHidden(scope);
@@ -71,7 +77,7 @@ final class Subscriptions {
             // Without strict mode the decision does not wait, because released programs have endless subscriptions.
             ContextSnapshot task =
                     scope.policy().strict() ? ContextSnapshot.capture().orElse(null) : null;
-            forward(source, new Participant(subscriber, scope, task, true));
+            new Participant(subscriber, scope, task, true).subscribeTo(source);
         } else {
             forward(source, subscriber);
         }
@@ -121,7 +127,8 @@ final class Subscriptions {
     }
 
     /**
-     * Adds the scope to a subscriber's context.
+     * Adds the scope to a subscriber's context, and binds it for each signal. Otherwise Reactor would restore the target's own
+     * context, which lacks the scope, for its callbacks and the next stages of its future.
      *
      * @param task makes the decision wait until the subscription ends; null if it does not wait
      * @param unobserved whether no caller receives the pipeline's failure
@@ -131,6 +138,10 @@ final class Subscriptions {
             BranchScope scope,
             @Nullable ContextSnapshot task,
             boolean unobserved) implements CoreSubscriber<Object> {
+
+        void subscribeTo(CorePublisher<Object> source) {
+            inScope(() -> forward(source, this));
+        }
 
         @Override
         public Context currentContext() {
@@ -142,7 +153,7 @@ final class Subscriptions {
             target.onSubscribe(new Subscription() {
                 @Override
                 public void request(long count) {
-                    subscription.request(count);
+                    inScope(() -> subscription.request(count));
                 }
 
                 @Override
@@ -154,7 +165,7 @@ final class Subscriptions {
 
         @Override
         public void onNext(Object value) {
-            target.onNext(value);
+            inScope(() -> target.onNext(value));
         }
 
         @Override
@@ -162,12 +173,24 @@ final class Subscriptions {
             if (unobserved && task != null) {
                 task.onUncaughtFailure(failure);
             }
-            endAfter(() -> target.onError(failure));
+            endAfter(() -> inScope(() -> target.onError(failure)));
         }
 
         @Override
         public void onComplete() {
-            endAfter(target::onComplete);
+            endAfter(() -> inScope(target::onComplete));
+        }
+
+        private void inScope(Runnable signal) {
+            BranchScope.Binding binding =
+                    BranchScope.current().filter(scope::equals).isPresent()
+                            ? ThreadBinding.pushAgain(scope)
+                            : ContextSnapshot.beginTaskIn(scope);
+            try {
+                signal.run();
+            } finally {
+                binding.close();
+            }
         }
 
         private void endAfter(Runnable signal) {
