@@ -66,6 +66,9 @@ class CatalogQueriesIT {
         Set<String> queries = catalogQueries();
         // This one reads no catalog, and explaining it requires a privilege.
         queries.removeIf(sql -> sql.contains("pg_create_restore_point"));
+        // These are built from templates.
+        queries.removeIf(sql -> sql.contains("%s"));
+        queries.addAll(Set.of(ChangedRelations.LOCKED, ChangedRelations.ALL));
         assertThat(queries).contains(LockInspector.WAITS).hasSizeGreaterThan(10);
 
         try (Connection connection = database.connect()) {
