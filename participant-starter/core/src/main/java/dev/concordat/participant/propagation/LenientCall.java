@@ -29,7 +29,7 @@ record LenientCall(
         OutgoingCall call,
         URI address,
         @Nullable AbortCause onWrite,
-        boolean checksRoute) implements Attempt {
+        boolean checksRoute) implements CallAttempt {
 
     private static final int FIRST_ERROR = 400;
     private static final int UNAVAILABLE = 503;

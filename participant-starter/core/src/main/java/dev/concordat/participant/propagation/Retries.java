@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * idle connection. A replaced attempt is left out of the commit. A conversation cannot leave work out, so its retry has the
  * same branch id, which the participant rejects if the first attempt did arrive. Thread-safe.
  */
-final class Retries<A extends Attempt> {
+final class Retries<A extends CallAttempt> {
 
     private static final int FIRST_ERROR = 400;
 

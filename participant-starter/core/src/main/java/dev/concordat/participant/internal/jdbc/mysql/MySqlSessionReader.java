@@ -16,7 +16,7 @@ final class MySqlSessionReader implements SnapshotSql.SessionReader {
     private final Connection session;
     private final SchemaChanges changes;
     private final QueryInspector inspector;
-    private @Nullable SessionState initialState;
+    private @Nullable SessionSettings initialState;
 
     MySqlSessionReader(Connection session, SchemaChanges changes) {
         this.session = session;
@@ -27,9 +27,9 @@ final class MySqlSessionReader implements SnapshotSql.SessionReader {
     @Override
     public @Nullable Object execute(Connection own, String sql, SnapshotSql.Execution execution) throws SQLException {
         if (initialState == null) {
-            initialState = SessionState.of(session);
+            initialState = SessionSettings.of(session);
         }
-        SessionState ownState = SessionState.of(own);
+        SessionSettings ownState = SessionSettings.of(own);
         requireReproducible(ownState, initialState);
         boolean sameAccount = ownState.account().equals(initialState.account());
         QueryInspector.Dependencies dependencies = inspector.inspect(sql, ownState, sameAccount);
@@ -44,7 +44,7 @@ final class MySqlSessionReader implements SnapshotSql.SessionReader {
         return result;
     }
 
-    private static void requireReproducible(SessionState own, SessionState shared) throws Violation {
+    private static void requireReproducible(SessionSettings own, SessionSettings shared) throws Violation {
         if (!own.schema().equals(shared.schema())) {
             throw Violation.unversioned("the connection uses the schema '" + own.schema() + "', and the snapshot '"
                     + shared.schema() + "'. Use one DataSource per schema, or qualify the names of tables");
@@ -65,7 +65,7 @@ final class MySqlSessionReader implements SnapshotSql.SessionReader {
         MySqlDatabase.execute(connection, "deallocate prepare concordat_check");
     }
 
-    private @Nullable Object run(SnapshotSql.Execution execution, SessionState own, SessionState shared)
+    private @Nullable Object run(SnapshotSql.Execution execution, SessionSettings own, SessionSettings shared)
             throws SQLException {
         try {
             own.applyTo(session, shared);

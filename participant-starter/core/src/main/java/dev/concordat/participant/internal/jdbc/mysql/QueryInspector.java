@@ -33,7 +33,7 @@ final class QueryInspector {
     }
 
     /** @throws Violation if the query may return other data than that of the snapshot */
-    Dependencies inspect(String sql, SessionState state, boolean sameAccount) throws SQLException {
+    Dependencies inspect(String sql, SessionSettings state, boolean sameAccount) throws SQLException {
         SqlReferences query = SqlReferences.of(sql, state.sqlMode());
         if (!query.isPlainQuery()) {
             throw Violation.unversioned("a statement is not a plain query. Run it before or after the read");
@@ -50,7 +50,7 @@ final class QueryInspector {
                     + " would not use the snapshot, as only plain reads of InnoDB tables do. Remove it" + OUTSIDE);
         }
         for (String state : sql.serverState()) {
-            if (!SessionState.isCopied(state) && !(found.sameAccount() && ACCOUNT_FUNCTIONS.contains(state))) {
+            if (!SessionSettings.isCopied(state) && !(found.sameAccount() && ACCOUNT_FUNCTIONS.contains(state))) {
                 throw notVersioned(state, through);
             }
         }

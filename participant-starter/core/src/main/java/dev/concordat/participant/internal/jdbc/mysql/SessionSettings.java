@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasFixedClock whether {@code SET timestamp} is in effect
  * @param variables by their names in a SET statement
  */
-record SessionState(String schema, String account, boolean hasFixedClock, Map<String, @Nullable Object> variables) {
+record SessionSettings(String schema, String account, boolean hasFixedClock, Map<String, @Nullable Object> variables) {
 
     /** The character sets of the client and of results belong to the driver. */
     private static final List<String> SYSTEM_VARIABLES = List.of(
@@ -45,7 +45,7 @@ record SessionState(String schema, String account, boolean hasFixedClock, Map<St
             "time_zone",
             "windowing_use_high_precision");
 
-    static SessionState of(Connection connection) throws SQLException {
+    static SessionSettings of(Connection connection) throws SQLException {
         Map<String, @Nullable Object> variables = new HashMap<>();
         Rows.show(connection, "show session variables", SYSTEM_VARIABLES)
                 .forEach((name, value) -> variables.put("@@" + name, value));
@@ -56,7 +56,7 @@ record SessionState(String schema, String account, boolean hasFixedClock, Map<St
         List<String> row = Rows.first(
                 connection,
                 "select database(), concat_ws('/', current_user(), current_role()), abs(timestampdiff(second, now(), sysdate())) > 5");
-        return new SessionState(row.get(0), row.get(1), row.get(2).equals("1"), variables);
+        return new SessionSettings(row.get(0), row.get(1), row.get(2).equals("1"), variables);
     }
 
     /** Whether a reference such as {@code @@time_zone} has the same value in the session of a snapshot. */
@@ -70,7 +70,7 @@ record SessionState(String schema, String account, boolean hasFixedClock, Map<St
     }
 
     /** Returns this state with the values that these user variables have in the connection. */
-    SessionState withUserVariables(Connection connection, Set<String> names) throws SQLException {
+    SessionSettings withUserVariables(Connection connection, Set<String> names) throws SQLException {
         Map<String, @Nullable Object> all = new HashMap<>(variables);
         for (String name : names) {
             String variable = "@" + MySqlDatabase.quoted(name);
@@ -84,7 +84,7 @@ record SessionState(String schema, String account, boolean hasFixedClock, Map<St
                                 : isBinary(row) ? row.getBytes(1) : row.getString(1));
             }
         }
-        return new SessionState(schema, account, hasFixedClock, all);
+        return new SessionSettings(schema, account, hasFixedClock, all);
     }
 
     private static boolean isBinary(ResultSet row) throws SQLException {
@@ -92,7 +92,7 @@ record SessionState(String schema, String account, boolean hasFixedClock, Map<St
     }
 
     /** Sets the variables that differ in a session that has the state {@code current}. */
-    void applyTo(Connection session, SessionState current) throws SQLException {
+    void applyTo(Connection session, SessionSettings current) throws SQLException {
         List<String> assignments = new ArrayList<>();
         List<@Nullable Object> parameters = new ArrayList<>();
         variables.forEach((name, value) -> {

@@ -3,7 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.internal.context.BranchScope;
 
 /** One request on the wire. A client may send several for one call of the application. */
-interface Attempt {
+interface CallAttempt {
 
     BranchScope scope();
 
