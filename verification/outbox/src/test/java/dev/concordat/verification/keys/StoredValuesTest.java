@@ -121,6 +121,8 @@ class StoredValuesTest {
 
     record Split(Payer first, Charge second) {}
 
+    record Shared(List<Payer> payers, Charge charge) {}
+
     record Moved(String token, Payer payer) {}
 
     public static class Computed {
@@ -164,6 +166,14 @@ class StoredValuesTest {
                 stored("{'id':'c1','amount':5}", Aliased.class, "$.amount"),
                 stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'b'}]}", Mixed.class, "lacks token"),
                 stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'a'}]}", Mixed.class, "lacks token"),
+                stored(
+                        "{'means':[" + "{'@type':'cash','id':'a'},".repeat(40) + "{'@type':'card','id':'a'}]}",
+                        Mixed.class,
+                        "lacks token"),
+                stored(
+                        "{'payers':[" + "{'id':'a'},".repeat(40) + "{'id':'a'}],'charge':{'id':'a'}}",
+                        Shared.class,
+                        "$.charge.id"),
                 stored("{'first':{'id':'a'},'second':{'id':'a'}}", Split.class, "$.second.id"),
                 stored("{'charge':{'chargeId':'c1','cents':5}}", Charge.class, "unknown $.charge and lacks chargeId"),
                 stored("{'id':'a','payer':{}}", Moved.class, "unknown $.id and lacks token"),

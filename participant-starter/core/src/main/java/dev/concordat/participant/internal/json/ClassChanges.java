@@ -51,6 +51,9 @@ final class ClassChanges {
     /** The number of checked objects, by their fields and differences. */
     private final Map<List<Object>, Integer> checked = new HashMap<>();
 
+    /** The text fields with few distinct values that were checked, by the same key. */
+    private final Map<List<Object>, Set<String>> checkedTypeIds = new HashMap<>();
+
     private @Nullable Object document;
 
     private ClassChanges(Function<String, @Nullable Object> reader, Function<@Nullable Object, String> writer) {
@@ -91,13 +94,7 @@ final class ClassChanges {
         List<Slot> lost = slots.stream()
                 .filter(slot -> exceeds(stored, current, slot.name(), token(slot.value())))
                 .toList();
-        List<String> names = lost.stream().map(Slot::name).distinct().toList();
-        if (!lost.isEmpty()
-                && checked.merge(
-                                List.of(names, object == null ? Set.of() : Set.copyOf(object.keySet())),
-                                1,
-                                Integer::sum)
-                        <= MAX_CHECKS_PER_SHAPE) {
+        if (!lost.isEmpty() && needsCheck(lost, object == null ? Map.of() : object)) {
             Optional<String> change =
                     findRetyped(lost).or(() -> object == null ? Optional.empty() : findRenamed(lost, object));
             if (change.isPresent()) {
@@ -107,6 +104,24 @@ final class ClassChanges {
         return slots.stream()
                 .flatMap(slot -> check(slots(slot), fields(slot.value())).stream())
                 .findFirst();
+    }
+
+    /** Beyond the limit, an object is checked only if it may have a type id that the earlier ones lacked. */
+    private boolean needsCheck(List<Slot> lost, Map<String, @Nullable Object> object) {
+        List<Object> shape = List.of(
+                lost.stream()
+                        .map(slot -> Map.entry(slot.name(), currentPaths.contains(slot.path())))
+                        .distinct()
+                        .toList(),
+                Set.copyOf(object.keySet()));
+        List<String> typeIds = object.entrySet().stream()
+                .filter(field -> field.getValue() instanceof String
+                        && stored.getOrDefault(field.getKey(), Map.of()).size() <= MAX_CHECKS_PER_SHAPE)
+                .map(field -> field.getKey() + "=" + field.getValue())
+                .toList();
+        boolean hasNewTypeId =
+                checkedTypeIds.computeIfAbsent(shape, key -> new HashSet<>()).addAll(typeIds);
+        return checked.merge(shape, 1, Integer::sum) <= MAX_CHECKS_PER_SHAPE || hasNewTypeId;
     }
 
     private Optional<String> findRetyped(List<Slot> lost) {
