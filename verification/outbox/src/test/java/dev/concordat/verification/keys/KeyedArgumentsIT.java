@@ -3,6 +3,8 @@ package dev.concordat.verification.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.ResultUnavailableException;
 import jakarta.jms.JMSException;
@@ -36,6 +38,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.http.ResponseEntity;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Which arguments repeat a call, and which reuse its key. */
 class KeyedArgumentsIT extends KeyedShop {
@@ -124,6 +128,10 @@ class KeyedArgumentsIT extends KeyedShop {
         return message;
     }
 
+    private static JsonNode tree(Object cents, Object items) {
+        return JsonMapper.shared().valueToTree(Map.of("cents", cents, "items", items));
+    }
+
     private static Arguments values(String name, Object first, Object equal, Object different) {
         return Arguments.argumentSet(name, first, equal, different);
     }
@@ -139,6 +147,10 @@ class KeyedArgumentsIT extends KeyedShop {
                 values("class", new Money(1, null), new Money(1, null), new Points(1, null)),
                 values("empty text", new Money(1, null), new Money(1, Optional.empty()), new Money(1, "")),
                 values("number", new BigDecimal("1.0"), new BigDecimal("1.00"), new BigDecimal("1.01")),
+                values("number types", List.of(100, 2.0), List.of(new BigDecimal("100.0"), 2L), List.of(100, 2.5)),
+                values("not a number", Double.NaN, Double.NaN, Double.POSITIVE_INFINITY),
+                values("JSON tree", tree(100, 2.0), tree(100L, 2), tree("100", 2)),
+                values("Jackson 2 tree", IntNode.valueOf(1), LongNode.valueOf(1), LongNode.valueOf(2)),
                 values("boundaries", List.of("ab", "c"), new ArrayList<>(List.of("ab", "c")), List.of("a", "bc")),
                 values("set", new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)), Set.of(1, 3)),
                 values("map", Map.of(1, 2), Collections.singletonMap(1, 2), Map.of(2, 1)),

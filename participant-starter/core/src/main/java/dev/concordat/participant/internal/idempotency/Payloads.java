@@ -45,6 +45,8 @@ final class Payloads {
             new Rule("org.springframework.web.multipart.MultipartFile", true, getter("getBytes")),
             new Rule("java.security.Principal", true, getter("getName")),
             new Rule("org.springframework.security.oauth2.jwt.Jwt", true, getter("getSubject")),
+            new Rule("tools.jackson.databind.node.NumericNode", false, getter("numberValue")),
+            new Rule("com.fasterxml.jackson.databind.node.NumericNode", false, getter("numberValue")),
             new Rule("com.google.common.collect.Multimap", false, getter("asMap")),
             new Rule("com.google.common.collect.Table", false, getter("rowMap")),
             new Rule("com.google.protobuf.MessageLite", false, Payloads::sortedProtobuf),

@@ -68,6 +68,10 @@ final class SimpleValues {
     }
 
     private static @Nullable String text(Object value) {
+        // A parser chooses a number's type by its notation, so 2, 2.0 and 2.00 must agree.
+        if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+            return new BigDecimal(number.toString()).stripTrailingZeros().toString();
+        }
         if (value instanceof InetAddress address) {
             return address.getHostAddress();
         }
