@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,38 @@ class ConnectionResetIT {
                                 }
                             }))
                     .hasMessageContaining("a snapshot is read-only");
+            shop.inspector.assertUnchanged("a rejected write");
+
+            try (Connection earlier = shop.bean(DataSource.class).getConnection()) {
+                earlier.setAutoCommit(false);
+                assertThatThrownBy(() -> shop.bean(GlobalTransactionTemplate.class)
+                                .execute(DEFAULTS.withSnapshot("shop"), transaction -> {
+                                    insertAndCommit(earlier);
+                                    return true;
+                                }))
+                        .hasMessageContaining("a snapshot is read-only");
+            }
+            shop.inspector.assertUnchanged("a rejected write on a connection from before the read");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void connectionIsRestoredAfterTheRejectionOfAStrayThread(Server server) throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(tomcat(server, true))) {
+            FutureTask<Boolean> write = new FutureTask<>(() -> {
+                try (Connection connection = shop.bean(DataSource.class).getConnection()) {
+                    connection.setAutoCommit(false);
+                    insertAndCommit(connection);
+                    connection.setAutoCommit(true);
+                    return true;
+                }
+            });
+            assertThatThrownBy(() -> shop.bean(GlobalTransactionTemplate.class).execute(transaction -> {
+                        new Thread(write).start();
+                        return write.get();
+                    }))
+                    .hasStackTraceContaining("StrayThreadException");
             shop.inspector.assertUnchanged("a rejected write");
         }
     }

@@ -66,6 +66,7 @@ final class ConnectionTransaction {
 
     /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
     void beforeOperation(@Nullable String sql) throws SQLException {
+        target.onUse();
         if (branch == null && snapshot.beforeOperation(sql)) {
             return;
         }

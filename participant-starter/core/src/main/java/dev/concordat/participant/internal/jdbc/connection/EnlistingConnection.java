@@ -30,8 +30,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
     /** {@code replacements} is used after the connection has been transferred to a held transaction. */
     public EnlistingConnection(Connection delegate, BranchEnlistment enlistment, ConnectionSupplier replacements) {
         SessionGuard guard = new SessionGuard(FilterBypass.wrap(delegate), enlistment, this::isEnlisted);
-        UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment);
         this.target = new TargetConnection(guard, () -> FilterBypass.wrap(replacements.get()));
+        UnenlistedWork unenlisted = new UnenlistedWork(guard, enlistment, target::expectRejection);
         this.detector = new IndependentTransactionDetector(enlistment);
         this.transaction = new ConnectionTransaction(enlistment, guard, target, unenlisted, detector);
         this.interceptor = new StatementInterceptor(transaction, guard, unenlisted);
@@ -55,8 +55,9 @@ public final class EnlistingConnection extends InterceptingConnection implements
         detector.markAcquiredByIndependentCode();
     }
 
-    void restoreIfChanged() {
-        target.restoreIfChanged();
+    void markFromPlainPool() {
+        target.markFromPlainPool();
+        target.onUse();
     }
 
     @Override
@@ -211,6 +212,7 @@ public final class EnlistingConnection extends InterceptingConnection implements
 
     @Override
     Connection statementConnection() throws SQLException {
+        target.onUse();
         snapshotStatements = transaction.snapshot().sessionStatements();
         if (snapshotStatements != null) {
             return snapshotStatements.session().connection();

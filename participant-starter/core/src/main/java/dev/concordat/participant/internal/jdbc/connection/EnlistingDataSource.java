@@ -90,10 +90,8 @@ public final class EnlistingDataSource extends DelegatingDataSource {
                         .isPresent())
                 .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
-        if (plainPool && BranchScope.current().isPresent()) {
-            // A rejection is unchecked, so it may skip the application's reset. Tomcat's pool would keep auto-commit
-            // off.
-            enlisting.restoreIfChanged();
+        if (plainPool) {
+            enlisting.markFromPlainPool();
         }
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {

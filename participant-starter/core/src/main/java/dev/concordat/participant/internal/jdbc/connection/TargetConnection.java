@@ -20,7 +20,8 @@ final class TargetConnection implements ApplicationConnection {
     private boolean readOnlyRequested;
     private boolean unwrapped;
     private boolean restoreOnClose;
-    private boolean restoreIfChanged;
+    private boolean fromPlainPool;
+    private boolean mayBeRejected;
     private SessionState session = SessionState.INITIAL;
 
     TargetConnection(SessionGuard guard, ConnectionSupplier replacements) {
@@ -50,14 +51,29 @@ final class TargetConnection implements ApplicationConnection {
         restoreOnClose = true;
     }
 
-    /** Makes {@link #close} undo the settings that the application has not reset. */
-    void restoreIfChanged() {
-        restoreIfChanged = true;
+    /** Records that closing the connection returns it to a supported pool. */
+    void markFromPlainPool() {
+        fromPlainPool = true;
+    }
+
+    /**
+     * Makes {@link #close} undo the settings that the application has not reset. A rejection is unchecked, so it may skip
+     * that reset, and Tomcat's pool would keep auto-commit off.
+     */
+    void expectRejection() {
+        mayBeRejected = true;
+    }
+
+    /** Calls {@link #expectRejection} in a global transaction or a consistent read. */
+    void onUse() {
+        if (BranchScope.current().isPresent()) {
+            expectRejection();
+        }
     }
 
     /** Closes the connection. Undoing its own changes is otherwise left to the application and its pool. */
     void close() throws SQLException {
-        if (restoreOnClose || (restoreIfChanged && borrowed().isChanged())) {
+        if (restoreOnClose || (fromPlainPool && mayBeRejected && borrowed().isChanged())) {
             borrowed().close();
         } else {
             current().close();

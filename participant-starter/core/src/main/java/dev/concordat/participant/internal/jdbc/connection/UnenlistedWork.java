@@ -17,6 +17,7 @@ final class UnenlistedWork {
 
     private final SessionGuard guard;
     private final BranchEnlistment enlistment;
+    private final Runnable onRejectedWrite;
 
     /** The scope in which the last auto-commit statement ran. */
     private @Nullable BranchScope autoCommitScope;
@@ -28,9 +29,10 @@ final class UnenlistedWork {
 
     private boolean contextless;
 
-    UnenlistedWork(SessionGuard guard, BranchEnlistment enlistment) {
+    UnenlistedWork(SessionGuard guard, BranchEnlistment enlistment, Runnable onRejectedWrite) {
         this.guard = guard;
         this.enlistment = enlistment;
+        this.onRejectedWrite = onRejectedWrite;
     }
 
     /**
@@ -123,6 +125,7 @@ final class UnenlistedWork {
         if (driver == null || !driver.isReadOnlyViolation(e)) {
             return e;
         }
+        onRejectedWrite.run();
         Guards.WRITES.rejectStrayThread();
         if (contextlessWork().isStrict() && isContextless()) {
             contextlessWork().report(WRITE, e);
