@@ -4,6 +4,7 @@ import static dev.concordat.verification.reads.ReadingService.pool;
 import static dev.concordat.verification.site.SharedServers.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.verification.site.SharedServers;
@@ -15,13 +16,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -162,6 +167,57 @@ class MariaDbRightOrFailsIT extends RightOrFailsCases {
                 "create table log_new (n int)");
 
         assertChangeFailsTheRead("select * from log", "alter table log exchange partition p0 with table log_new");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void missingRightToListReplicationChannelsIsLoggedOnlyOnce(CapturedOutput output) throws Exception {
+        service.read(() -> balance(jdbc));
+        int logged = output.length();
+
+        service.read(() -> balance(jdbc));
+
+        assertThat(output.toString().substring(logged)).doesNotContain("Access denied");
+    }
+
+    @Test
+    void newTableIsReadWhileOtherStatementsRunUnlessOneIsDdl() throws Exception {
+        execute(
+                database,
+                "create table stock (n int)",
+                "create table draft (n int)",
+                "rename table draft to stock_new");
+        // These reads sample the server while it is idle.
+        for (int i = 0; i < 5; i++) {
+            service.read(() -> balance(jdbc));
+        }
+        try (Connection filler = database.connect();
+                Statement fill = filler.createStatement()) {
+            filler.setAutoCommit(false);
+            fill.execute("insert into stock_new values (1)");
+            CompletableFuture<?> query = startBlocked("select * from stock_new for update");
+            for (String table : List.of("fresh_a", "fresh_b", "fresh_c")) {
+                execute(database, "create table " + table + " (n int)");
+                assertThat(service.read(() -> jdbc.queryForList("select * from " + table)))
+                        .isEmpty();
+            }
+
+            CompletableFuture<?> rename = startBlocked("rename table stock to stock_old, stock_new to stock");
+            assertThatThrownBy(() -> service.read(() -> {
+                        filler.commit();
+                        CompletableFuture.allOf(query, rename).join();
+                        return jdbc.queryForList("select * from stock");
+                    }))
+                    .hasMessageContaining("after the snapshot was taken");
+        }
+    }
+
+    private CompletableFuture<?> startBlocked(String sql) {
+        CompletableFuture<?> result =
+                CompletableFuture.runAsync(() -> execute(database, sql), Thread.ofPlatform()::start);
+        String waiting = "select id from information_schema.processlist where info = '" + sql + "'";
+        await().until(() -> !SharedServers.query(database, waiting).isEmpty());
+        return result;
     }
 
     /** The copy has the primary's id and accepts writes. Its channel is stopped, so that it lags. */

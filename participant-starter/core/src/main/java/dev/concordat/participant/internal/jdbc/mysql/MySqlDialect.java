@@ -19,6 +19,7 @@ public final class MySqlDialect implements Dialect {
     private final Sessions sessions = new Sessions();
     private final MySqlMetadata metadata = new MySqlMetadata(sessions);
     private final MySqlRules rules = new MySqlRules();
+    private final MySqlSnapshots snapshots = new MySqlSnapshots();
 
     @Override
     public String products() {
@@ -74,6 +75,6 @@ public final class MySqlDialect implements Dialect {
 
     @Override
     public SnapshotSql snapshots() {
-        return new MySqlSnapshots();
+        return snapshots;
     }
 }

@@ -19,10 +19,11 @@ final class MySqlSnapshots implements SnapshotSql.SessionBound {
     private static final Pattern SAMPLE_GRANT = Pattern.compile(" ON .test\\S* TO PUBLIC$");
 
     private final ReplicationChannels channels = new ReplicationChannels();
+    private final SchemaChanges.Sampler sampler = new SchemaChanges.Sampler();
 
     @Override
     public Snapshot open(Connection connection, Duration timeout) throws SQLException {
-        SchemaChanges changes = SchemaChanges.since(connection);
+        SchemaChanges changes = sampler.since(connection);
         // Every other isolation level ignores WITH CONSISTENT SNAPSHOT.
         MySqlDatabase.execute(connection, "set transaction isolation level repeatable read");
         MySqlDatabase.execute(connection, "start transaction with consistent snapshot, read only");

@@ -5,20 +5,23 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds out whether a server is set up to replicate from another, which {@code read_only} does not show. Thread-safe. */
 final class ReplicationChannels {
 
-    /** Avoids a failing statement in every cut, which the MariaDB driver would log. */
-    private volatile boolean wasDenied;
+    /** The logins that may not list channels. Avoids a failing statement in every cut, which the MariaDB driver would log. */
+    private final Set<List<String>> denied = ConcurrentHashMap.newKeySet();
 
     /** Returns the evidence and the remedy. A channel counts even if it is stopped, because that is how a replica falls behind. */
     Optional<String> find(Connection connection) throws SQLException {
-        if (wasDenied && !hasReplicated(connection)) {
+        List<String> login = Rows.first(connection, "select version(), @@hostname, @@port, current_user()");
+        if (denied.contains(login) && !hasReplicated(connection)) {
             return Optional.empty();
         }
         try {
-            boolean mariaDb = Rows.first(connection, "select version()").get(0).contains("MariaDB");
+            boolean mariaDb = login.get(0).contains("MariaDB");
             return Rows.all(connection, mariaDb ? "show all replicas status" : "show replica status")
                             .isEmpty()
                     ? Optional.empty()
@@ -27,7 +30,7 @@ final class ReplicationChannels {
             if (e.getErrorCode() != MySqlErrors.PRIVILEGE_MISSING) {
                 throw e;
             }
-            wasDenied = true;
+            denied.add(login);
             return hasReplicated(connection)
                     ? Optional.of(
                             "it has replicated from another server. If it is the primary now, let the user verify that:"
