@@ -175,6 +175,18 @@ class StrictModeIT {
     }
 
     @Test
+    void schedulerBeanDoesNotHideALostContext() {
+        ThreadPoolTaskScheduler bean = matrix.bean(ThreadPoolTaskScheduler.class);
+
+        assertRejected(
+                on(Runner.JDK_POOL, () -> CompletableFuture.runAsync(() -> ledger.write("a"), bean)
+                        .join()),
+                "Ledger.write(");
+
+        assertThat(matrix.settledRows()).isEmpty();
+    }
+
+    @Test
     void rejectsASeparateTransactionInATaskThatATransactionSubmits() {
         ExecutorService pool = matrix.bean(ExecutorService.class);
         CompletableFuture.runAsync(() -> {}, pool).join();
@@ -296,6 +308,7 @@ class StrictModeIT {
 
         assertRejected(on(Runner.JDK_POOL, () -> slowWrite("a").block()), "Ledger.write(");
         assertRejected(on(Runner.JDK_POOL, () -> delayedCall.block()), "a call to");
+        assertRejected(on(Runner.JDK_POOL, () -> slowWrite("a").share().block()), "Ledger.write(");
         assertThat(on(Runner.JDK_POOL, GlobalTransactionContext.outside(() -> {
                     slowWrite("c").block();
                 })))

@@ -230,6 +230,12 @@ class ThreadsIT {
     }
 
     @Test
+    void blockingOnASharedPipelineParticipates() {
+        assertJoins(
+                () -> post("debit").flatMap(response -> post("credit")).share().block());
+    }
+
+    @Test
     void stagesOfAPipelinesFutureParticipate() {
         Mono<String> onAnotherThread = Mono.fromCallable(() -> write("b")).subscribeOn(Schedulers.boundedElastic());
 

@@ -27,10 +27,10 @@ public final class Handover {
         return lacksContext(true) ? LOST : OUTSIDE;
     }
 
-    /** Captures the context for a task that is scheduled for later. A scheduler's own threads resubmit such tasks. */
+    /** Captures the context for a task that is scheduled for later, and so never runs in the current scope. */
     static Handover captureScheduled() {
         BranchScope scope = ThreadBinding.currentScope();
-        return scope == null ? OUTSIDE : new Handover(scope.origin());
+        return scope == null ? capture() : new Handover(scope.origin());
     }
 
     /** Whether the current thread runs a task that another thread has submitted without a transaction context. */

@@ -31,6 +31,10 @@ final class Subscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
     private static final Set<Class<?>> PUBLISHERS = Set.of(Mono.class, Flux.class, ParallelFlux.class);
+
+    /** The result of {@code share()}, whose own {@code block()} subscribes to the source without a context. */
+    private static final String SHARED_MONO = "reactor.core.publisher.NextProcessor";
+
     private static final ExpiringCache<String, Boolean> WARNED =
             new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
 
@@ -114,7 +118,8 @@ final class Subscriptions {
                 boolean waits = false;
                 while (frames.hasNext()) {
                     StackFrame frame = frames.next();
-                    if (!PUBLISHERS.contains(frame.getDeclaringClass())) {
+                    if (!PUBLISHERS.contains(frame.getDeclaringClass())
+                            && !frame.getClassName().equals(SHARED_MONO)) {
                         return new Caller(
                                 waits, Optional.of(frame).filter(f -> !CallSites.isFramework(f.getDeclaringClass())));
                     }
