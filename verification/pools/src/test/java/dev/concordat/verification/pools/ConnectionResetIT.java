@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests the paths that {@link PoolMatrixIT} does not take, mostly on Tomcat's pool, which resets nothing. */
@@ -182,21 +183,34 @@ class ConnectionResetIT {
     @EnumSource
     void connectionIsRestoredAfterTheRejectionOfAStrayThread(Server server) throws SQLException {
         try (ShopOnPool shop = new ShopOnPool(tomcat(server, true))) {
-            FutureTask<Boolean> write = new FutureTask<>(() -> {
-                try (Connection connection = shop.bean(DataSource.class).getConnection()) {
-                    connection.setAutoCommit(false);
-                    insertAndCommit(connection);
-                    connection.setAutoCommit(true);
-                    return true;
-                }
-            });
-            assertThatThrownBy(() -> shop.bean(GlobalTransactionTemplate.class).execute(transaction -> {
-                        new Thread(write).start();
-                        return write.get();
-                    }))
-                    .hasStackTraceContaining("StrayThreadException");
+            writeOnAStrayThread(shop);
             shop.inspector.assertUnchanged("a rejected write");
         }
+    }
+
+    @Test
+    void connectionIsRestoredAfterARejectionBehindOtherDataSources() throws SQLException {
+        try (ShopOnPool shop = new ShopOnPool(
+                tomcat(Server.POSTGRESQL, true), pool -> new LazyConnectionDataSourceProxy(new UnknownPool(pool)))) {
+            writeOnAStrayThread(shop);
+            shop.inspector.assertUnchanged("a rejected write");
+        }
+    }
+
+    private static void writeOnAStrayThread(ShopOnPool shop) {
+        FutureTask<Boolean> write = new FutureTask<>(() -> {
+            try (Connection connection = shop.bean(DataSource.class).getConnection()) {
+                connection.setAutoCommit(false);
+                insertAndCommit(connection);
+                connection.setAutoCommit(true);
+                return true;
+            }
+        });
+        assertThatThrownBy(() -> shop.bean(GlobalTransactionTemplate.class).execute(transaction -> {
+                    new Thread(write).start();
+                    return write.get();
+                }))
+                .hasStackTraceContaining("StrayThreadException");
     }
 
     /** Hides the type of a pool. */

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
@@ -55,8 +56,8 @@ public final class EnlistingConnection extends InterceptingConnection implements
         detector.markAcquiredByIndependentCode();
     }
 
-    void markFromPlainPool() {
-        target.markFromPlainPool();
+    void onBorrow(BooleanSupplier returnsToPool) {
+        target.setReturnsToPool(returnsToPool);
         target.onUse();
     }
 

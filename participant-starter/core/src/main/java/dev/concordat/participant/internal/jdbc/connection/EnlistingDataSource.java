@@ -90,9 +90,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
                         .isPresent())
                 .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
-        if (plainPool) {
-            enlisting.markFromPlainPool();
-        }
+        enlisting.onBorrow(() -> plainPool || PoolInternals.closesPooledConnection(connection));
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
             enlisting.markAcquiredByIndependentCode();

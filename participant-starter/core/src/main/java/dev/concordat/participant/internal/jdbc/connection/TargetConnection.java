@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
 
 /**
  * The connection to which an {@link EnlistingConnection} forwards. In a conversation, it switches between the
@@ -20,7 +21,7 @@ final class TargetConnection implements ApplicationConnection {
     private boolean readOnlyRequested;
     private boolean unwrapped;
     private boolean restoreOnClose;
-    private boolean fromPlainPool;
+    private BooleanSupplier returnsToPool = () -> false;
     private boolean mayBeRejected;
     private SessionState session = SessionState.INITIAL;
 
@@ -51,9 +52,9 @@ final class TargetConnection implements ApplicationConnection {
         restoreOnClose = true;
     }
 
-    /** Records that closing the connection returns it to a supported pool. */
-    void markFromPlainPool() {
-        fromPlainPool = true;
+    /** Sets the check of whether closing the connection returns it to a pool. A shared connection must not be reset. */
+    void setReturnsToPool(BooleanSupplier check) {
+        returnsToPool = check;
     }
 
     /**
@@ -73,7 +74,7 @@ final class TargetConnection implements ApplicationConnection {
 
     /** Closes the connection. Undoing its own changes is otherwise left to the application and its pool. */
     void close() throws SQLException {
-        if (restoreOnClose || (fromPlainPool && mayBeRejected && borrowed().isChanged())) {
+        if (restoreOnClose || (mayBeRejected && borrowed().isChanged() && returnsToPool.getAsBoolean())) {
             borrowed().close();
         } else {
             current().close();

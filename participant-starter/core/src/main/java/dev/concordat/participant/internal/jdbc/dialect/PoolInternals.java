@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -8,7 +9,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -46,6 +49,30 @@ public final class PoolInternals {
                 && PLAIN_PACKAGES.stream().anyMatch(method.getDeclaringClass().getName()::startsWith);
     }
 
+    /**
+     * Whether closing the connection closes a handle such as that of Tomcat's pool. Only lazy and logging proxies are known
+     * to forward {@code close()}; another wrapper may share its connection. Does not fetch a lazy connection.
+     */
+    public static boolean closesPooledConnection(Connection connection) {
+        try {
+            Object target = isLazy(connection)
+                    ? new DirectFieldAccessor(Proxy.getInvocationHandler(connection)).getPropertyValue("target")
+                    : loggingProxyTarget(connection);
+            return target instanceof Connection inner
+                    ? closesPooledConnection(inner)
+                    : connection instanceof javax.sql.PooledConnection;
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.debug("Could not find the target of a connection proxy", e);
+            return false;
+        }
+    }
+
+    private static boolean isLazy(Connection connection) {
+        return Proxy.isProxyClass(connection.getClass())
+                && Proxy.getInvocationHandler(connection).getClass().getEnclosingClass()
+                        == LazyConnectionDataSourceProxy.class;
+    }
+
     /** By default, Agroal and older versions of Tomcat's pool lend a closed connection again and again. */
     static void markForEviction(Connection connection) {
         if (AGROAL == null && TOMCAT == null) {
@@ -69,13 +96,17 @@ public final class PoolInternals {
         if (connection instanceof ConnectionProxy proxy) {
             return withoutProxies(proxy.getTargetConnection());
         }
+        Connection logged = loggingProxyTarget(connection);
+        return logged == null ? connection : withoutProxies(logged);
+    }
+
+    private static @Nullable Connection loggingProxyTarget(Connection connection) throws ReflectiveOperationException {
         if (DATASOURCE_PROXY != null && DATASOURCE_PROXY.isInstance(connection)) {
-            return withoutProxies(
-                    (Connection) DATASOURCE_PROXY.getMethod("getTarget").invoke(connection));
+            return (Connection) DATASOURCE_PROXY.getMethod("getTarget").invoke(connection);
         }
         if (P6SPY != null && P6SPY.isInstance(connection)) {
-            return withoutProxies((Connection) P6SPY.getMethod("getDelegate").invoke(connection));
+            return (Connection) P6SPY.getMethod("getDelegate").invoke(connection);
         }
-        return connection;
+        return null;
     }
 }
