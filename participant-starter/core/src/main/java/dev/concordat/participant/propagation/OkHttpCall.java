@@ -64,18 +64,18 @@ final class OkHttpCall {
         if (chain.call().isCanceled()) {
             whole.discard("it was canceled");
         }
-        return whole.hasWork() ? watchBody(response) : response;
+        return watchBody(response, whole);
     }
 
-    private Response watchBody(Response response) {
+    private static Response watchBody(Response response, ApplicationCall call) {
         ResponseBody body = response.body();
-        if (body == null) {
+        if (body == null || !call.hasWork()) {
             return response;
         }
         ForwardingSource watched = new ForwardingSource(body.source()) {
             @Override
             public long read(Buffer sink, long count) throws IOException {
-                return whole.watch(() -> super.read(sink, count));
+                return call.watch(() -> super.read(sink, count));
             }
         };
         return response.newBuilder()
@@ -112,7 +112,10 @@ final class OkHttpCall {
             throw e;
         }
         try {
-            return record(call, restoreStatus(call, response));
+            // An interceptor may catch a failure of this body and repeat the request.
+            ApplicationCall attempt = new ApplicationCall();
+            attempt.add(call.call());
+            return watchBody(record(call, restoreStatus(call, response)), attempt);
         } catch (RuntimeException e) {
             response.close();
             throw e;

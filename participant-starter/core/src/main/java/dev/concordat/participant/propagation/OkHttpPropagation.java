@@ -39,8 +39,10 @@ public final class OkHttpPropagation {
 
     /** Adds propagation to a builder. Set an event listener before: {@code enqueue} gets its context through the listener. */
     public OkHttpClient.Builder addTo(OkHttpClient.Builder builder) {
+        // Always first, so that it sees the failures of all other interceptors.
+        builder.interceptors().remove(applicationInterceptor);
+        builder.interceptors().add(0, applicationInterceptor);
         if (!builder.networkInterceptors().contains(networkInterceptor)) {
-            builder.interceptors().add(0, applicationInterceptor);
             builder.addNetworkInterceptor(networkInterceptor);
         }
         EventListener.Factory listeners = builder.build().eventListenerFactory();

@@ -81,7 +81,10 @@ class OkHttpTest {
                 exchange.getResponseHeaders().set(SnapshotHeader.ECHO, SNAPSHOT.echo());
             }
             exchange.getResponseHeaders().set("Location", "/votes/200");
-            if (!path[1].equals("broken")) {
+            if (path[path.length - 1].equals("truncated")) {
+                exchange.sendResponseHeaders(200, 1);
+                exchange.getResponseBody().flush();
+            } else if (!path[1].equals("broken")) {
                 exchange.sendResponseHeaders(Integer.parseInt(path[2]), -1);
             }
         }
@@ -174,6 +177,31 @@ class OkHttpTest {
                 .build();
         call(retrying, "/votes/500").execute().close();
         assertCommits(1);
+    }
+
+    @Test
+    void aRetryAfterATruncatedBodyDoesNotCommitBothAttempts() throws IOException {
+        OkHttpClient retrying = client.newBuilder()
+                .addInterceptor(chain -> {
+                    try (Response first = chain.proceed(chain.request())) {
+                        assertThatThrownBy(first.body()::string).isInstanceOf(IOException.class);
+                    }
+                    return chain.proceed(call(client, "/votes/200").request());
+                })
+                .build();
+        call(retrying, "/votes/truncated").execute().close();
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("lost-call");
+    }
+
+    @Test
+    void aFailureInTheFirstInterceptorOfADerivedBeanAborts() {
+        OkHttpClient.Builder derived = client.newBuilder();
+        derived.interceptors().add(0, chain -> {
+            chain.proceed(chain.request()).close();
+            throw new IOException("bad signature");
+        });
+        assertThatThrownBy(call(bean(derived.build()), "/votes/200")::execute).hasMessage("bad signature");
+        assertThat(registry.rollbackCause()).map(AbortCause::reason).hasValue("lost-call");
     }
 
     @Test
