@@ -212,7 +212,7 @@ class GrpcTest {
     @ValueSource(strings = {"plain", "async", "caught"})
     void aHandlerThatBeginsATransactionRespondsAfterItsCommit(String item) {
         concordat.abortNextCommit();
-        assertFails(() -> buy(item));
+        assertThatThrownBy(() -> buy(item)).hasMessageStartingWith("ABORTED");
         assertThat(items()).isEmpty();
 
         assertThat(buy(item)).isEqualTo("bought");
@@ -685,7 +685,8 @@ class GrpcTest {
         /** Activates Spring gRPC's interceptor that closes failed calls itself. */
         @Bean
         GrpcExceptionHandler exceptionHandler() {
-            return failure -> Status.INTERNAL.asException();
+            return failure ->
+                    failure instanceof GlobalTransactionAbortedException ? null : Status.INTERNAL.asException();
         }
     }
 }

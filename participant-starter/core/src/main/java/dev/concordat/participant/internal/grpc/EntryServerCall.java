@@ -215,7 +215,7 @@ public final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R
         }
         if (failure != null) {
             withheld.clear();
-            if (result == null || result.status().isOk()) {
+            if (result == null || result.status().isOk() || isUnmappedAbort(result.status())) {
                 result = new Result(statusOf(failure), new Metadata());
             }
         }
@@ -230,6 +230,13 @@ public final class EntryServerCall<Q, R> extends SimpleForwardingServerCall<Q, R
         }
         closed = true;
         return () -> super.close(last.status(), last.trailers());
+    }
+
+    /** Spring gRPC closes the call with this status if no exception handler maps the abort. */
+    private static boolean isUnmappedAbort(Status status) {
+        return status.getCode() == Status.Code.UNKNOWN
+                && status.getDescription() == null
+                && status.getCause() instanceof GlobalTransactionAbortedException;
     }
 
     private static Status statusOf(Throwable failure) {
