@@ -125,6 +125,16 @@ class StoredValuesTest {
 
     record Moved(String token, Payer payer) {}
 
+    record OldGetter(String chargeId) {
+        public String getId() {
+            return chargeId;
+        }
+    }
+
+    record Labels(Set<String> labels) {}
+
+    record Tagged(Tags post) {}
+
     public static class Computed {
         public int cents;
         public boolean express;
@@ -177,6 +187,11 @@ class StoredValuesTest {
                 stored("{'first':{'id':'a'},'second':{'id':'a'}}", Split.class, "$.second.id"),
                 stored("{'charge':{'chargeId':'c1','cents':5}}", Charge.class, "unknown $.charge and lacks chargeId"),
                 stored("{'id':'a','payer':{}}", Moved.class, "unknown $.id and lacks token"),
+                stored("{'token':'t','id':'a','payer':{}}", Moved.class, "unknown $.id and lacks $.payer.id"),
+                stored("{'payer':{'id':'a','token':'t'}}", Moved.class, "unknown $.payer.token and lacks $.token"),
+                stored("{'old':'t','payer':{'id':'a','token':null}}", Moved.class, "unknown $.old and lacks token"),
+                stored("{'id':'c1'}", OldGetter.class, "unknown $.id and lacks chargeId"),
+                stored("{'labels':['a','a']}", Labels.class, "$.labels has another type"),
                 stored("{'chargeId':7,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':true,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':'c1','cents':'5'}", Charge.class, "$.cents has another type"),
@@ -213,6 +228,12 @@ class StoredValuesTest {
                         Booking.class,
                         new Booking(List.of(new Charge(null, 5)), Map.of())),
                 stored("{'chargeId':'c1','cents':5,'link':'/1'}", Linked.class, new Linked("c1", 5)),
+                stored("{'labels':['b','a']}", Labels.class, new Labels(Set.of("a", "b"))),
+                stored(
+                        "{'tags':['a','a'],'post':{'tags':['a','a']}}",
+                        Tagged.class,
+                        new Tagged(new Tags(List.of("a", "a")))),
+                stored("{'token':'t','id':'b','payer':{'id':'a'}}", Moved.class, new Moved("t", new Payer("a"))),
                 stored("{'status':'SETTLED'}", Settled.class, new Settled(Status.PAID)));
     }
 

@@ -7,6 +7,7 @@ import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -165,6 +166,7 @@ final class ValueGraph {
         return node;
     }
 
+    @SuppressWarnings("JavaUtilDate") // Applications pass dates.
     private void addParts(Node node) {
         Object value = node.composite;
         if (value instanceof Map<?, ?> map) {
@@ -176,6 +178,9 @@ final class ValueGraph {
             elements.forEach(element -> add(node, null, element));
         } else if (ObjectUtils.isArray(value)) {
             Stream.of(ObjectUtils.toObjectArray(value)).forEach(element -> add(node, null, element));
+        } else if (value instanceof Date date && !firstFormat) {
+            // The fields of a subclass do not include the time.
+            add(node, null, date.getTime());
         }
         if (value != null && (!isContainer(value) || (!firstFormat && ValueComparison.extendsJdkContainer(value)))) {
             ReflectionUtils.doWithFields(value.getClass(), field -> add(node, field, field.get(value)), this::isData);

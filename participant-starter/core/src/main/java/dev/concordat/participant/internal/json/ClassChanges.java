@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class ClassChanges {
     private final Map<String, Map<Object, Integer>> stored = new HashMap<>();
     private final Map<String, Map<Object, Integer>> current = new LinkedHashMap<>();
 
+    private final Set<String> storedPaths = new HashSet<>();
     private final Set<String> currentPaths = new HashSet<>();
 
     /** The number of checked objects, by their fields and differences. */
@@ -75,12 +77,13 @@ final class ClassChanges {
     private Optional<String> compare(String storedText, String currentText) {
         document = DOCUMENTS.readNullable(storedText, Object.class);
         Slot root = new Slot("$", "", document, value -> document = value);
-        count(stored, root, path -> {});
-        count(
-                current,
-                new Slot("$", "", DOCUMENTS.readNullable(currentText, Object.class), value -> {}),
-                currentPaths::add);
+        count(stored, root, storedPaths::add);
+        count(current, parse(currentText), currentPaths::add);
         return check(List.of(root), null);
+    }
+
+    private static Slot parse(String text) {
+        return new Slot("$", "", DOCUMENTS.readNullable(text, Object.class), value -> {});
     }
 
     private static void count(Map<String, Map<Object, Integer>> counts, Slot slot, Consumer<String> paths) {
@@ -95,14 +98,16 @@ final class ClassChanges {
                 .filter(slot -> exceeds(stored, current, slot.name(), token(slot.value())))
                 .toList();
         if (!lost.isEmpty() && needsCheck(lost, object == null ? Map.of() : object)) {
-            Optional<String> change =
-                    findRetyped(lost).or(() -> object == null ? Optional.empty() : findRenamed(lost, object));
+            Optional<String> change = findRetyped(lost)
+                    .or(() -> object == null
+                            ? Optional.empty()
+                            : findRenamed(lost, object).or(() -> findRenamedBehindGetter(lost, object)));
             if (change.isPresent()) {
                 return change;
             }
         }
         return slots.stream()
-                .flatMap(slot -> check(slots(slot), fields(slot.value())).stream())
+                .flatMap(slot -> findMerged(slot).or(() -> check(slots(slot), fields(slot.value()))).stream())
                 .findFirst();
     }
 
@@ -137,19 +142,95 @@ final class ClassChanges {
         List<Slot> gone = lost.stream()
                 .filter(slot -> surplus(slot.name()) > 0 || (!currentPaths.contains(slot.path()) && !isRead(slot)))
                 .toList();
-        List<String> unknown =
-                gone.stream().filter(slot -> !isRead(slot)).map(Slot::path).toList();
-        if (unknown.isEmpty()) {
+        if (gone.isEmpty()) {
             return Optional.empty();
         }
         List<String> missing = current.keySet().stream()
-                .filter(name -> !gained(name).isEmpty() && !object.containsKey(name) && isRead(name, object))
+                .filter(name -> !object.containsKey(name)
+                        && (!gained(name).isEmpty() || isNewSibling(lost.get(0), name))
+                        && isRead(name, object))
                 .toList();
+        // Probing each key of a removed map would take quadratic time.
+        List<String> unknown = missing.isEmpty()
+                ? List.of()
+                : gone.stream().filter(slot -> !isRead(slot)).map(Slot::path).toList();
         // Each of the other fields that are gone has filled a missing one, as its alias.
-        return missing.size() > gone.size() - unknown.size()
+        return !unknown.isEmpty() && missing.size() > gone.size() - unknown.size()
                 ? Optional.of(
                         "it has the unknown " + String.join(", ", unknown) + " and lacks " + String.join(", ", missing))
+                : gone.stream().flatMap(slot -> findMoved(slot).stream()).findFirst();
+    }
+
+    /** Finds an unknown field's name at a new path, with another value. */
+    private Optional<String> findMoved(Slot slot) {
+        return gained(slot.name()).isEmpty()
+                ? Optional.empty()
+                : currentPaths.stream()
+                        .filter(path -> path.endsWith("." + slot.name()) && !storedPaths.contains(path))
+                        .findFirst()
+                        .filter(path -> !isRead(slot))
+                        .map(path -> "it has the unknown " + slot.path() + " and lacks " + path);
+    }
+
+    /** Finds a renamed field that has kept its old getter: that getter returns the stored value once the new field has it. */
+    private Optional<String> findRenamedBehindGetter(List<Slot> lost, Map<String, @Nullable Object> object) {
+        for (String name : current.keySet()) {
+            if (object.containsKey(name)
+                    || !isNewSibling(lost.get(0), name)
+                    || gained(name).isEmpty()) {
+                continue;
+            }
+            for (Slot slot : lost) {
+                boolean restored = currentPaths.contains(slot.path())
+                        && holdsWith(
+                                new Slot("", name, null, value -> object.put(name, value)),
+                                slot.value(),
+                                counts -> exceeds(counts, current, slot.name(), token(slot.value())));
+                object.remove(name);
+                if (restored && !isRead(slot)) {
+                    return Optional.of("it has the unknown " + slot.path() + " and lacks " + name);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Finds a list with duplicates that has become a set. */
+    private Optional<String> findMerged(Slot slot) {
+        String name = slot.name() + "[*]";
+        if (!(slot.value() instanceof List<?> list)
+                || !currentPaths.contains(slot.path() + "[*]")
+                || surplus(name) <= 0) {
+            return Optional.empty();
+        }
+        List<?> distinct = list.stream().distinct().toList();
+        return distinct.size() < list.size()
+                        && checked.merge(List.of(slot.path()), 1, Integer::sum) <= MAX_CHECKS_PER_SHAPE
+                        && holdsWith(slot, distinct, counts -> total(counts, name) == total(current, name))
+                        && isRead(slot)
+                ? Optional.of("the field " + slot.path() + " has another type, which drops duplicates")
                 : Optional.empty();
+    }
+
+    /** Whether the slot's object has gained a field of this name. */
+    private boolean isNewSibling(Slot slot, String name) {
+        String path =
+                slot.path().substring(0, slot.path().length() - slot.name().length()) + name;
+        return currentPaths.contains(path) && !storedPaths.contains(path);
+    }
+
+    /** Reads the document with another value in the slot, and tests the counts of the result. */
+    private boolean holdsWith(Slot slot, @Nullable Object value, Predicate<Map<String, Map<Object, Integer>>> test) {
+        slot.replace().accept(value);
+        try {
+            Map<String, Map<Object, Integer>> counts = new HashMap<>();
+            count(counts, parse(writer.apply(reader.apply(DOCUMENTS.write(document)))), path -> {});
+            return test.test(counts);
+        } catch (RuntimeException rejected) {
+            return false;
+        } finally {
+            slot.replace().accept(slot.value());
+        }
     }
 
     /** Whether one of the values that are new under the slot's name is a lossy conversion of its value. */

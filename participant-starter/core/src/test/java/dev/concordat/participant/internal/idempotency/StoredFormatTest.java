@@ -83,6 +83,22 @@ class StoredFormatTest {
     }
 
     @Test
+    @SuppressWarnings("JavaUtilDate") // Libraries such as Hutool extend Date.
+    void subclassOfDateIsComparedByItsTime() {
+        class DateTime extends Date {
+            private static final long serialVersionUID = 1L;
+
+            DateTime(long millis) {
+                super(millis);
+            }
+        }
+
+        assertThat(new Fingerprint(Arrays.asList(new DateTime(1)), ENTITIES).afterCall())
+                .isEqualTo(new Fingerprint(Arrays.asList(new DateTime(1)), ENTITIES).afterCall())
+                .isNotEqualTo(new Fingerprint(Arrays.asList(new DateTime(2)), ENTITIES).afterCall());
+    }
+
+    @Test
     void resultIsStoredWithItsRequest() {
         var request = new StoredResults.Request(
                 List.of("hash"),
