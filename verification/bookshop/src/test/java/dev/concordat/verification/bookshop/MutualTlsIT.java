@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a coordinator, a participant and an initiator that all require mutual TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("exhaustive")
 class MutualTlsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -66,7 +66,7 @@ class DeadlockClustersIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("exhaustive")
     void cycleAcrossTwoClustersCostsItsYoungestInEitherCluster(@TempDir Path data) throws Exception {
         try (ProcessReaper leash = ProcessReaper.start(data)) {
             JavaProcess b = SingleNodeCluster.start("b", data, leash);

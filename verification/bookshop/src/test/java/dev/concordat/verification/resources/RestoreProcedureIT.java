@@ -38,7 +38,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Follows the documented procedure after a restore has lost a commit with a tolerated lost call and a retried try. */
-@Tag("long")
+@Tag("exhaustive")
 @ExtendWith(OutputCaptureExtension.class)
 class RestoreProcedureIT {
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB, with fees and events. */
-@Tag("long")
+@Tag("exhaustive")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "the bundled MariaDB runs only there")
 class MixedDatabasesIT {
 

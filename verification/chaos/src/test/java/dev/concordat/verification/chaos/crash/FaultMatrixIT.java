@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the fault-matrix scenarios that involve more than, or something other than, a crash at one point. */
-@Tag("long")
+@Tag("exhaustive")
 class FaultMatrixIT {
 
     private static CrashFixture crashFixture;
