@@ -51,22 +51,25 @@ public final class NewWork {
             case Command.InquireExpired inquiry -> state.table().find(inquiry.id()) == null;
             case Command.Register registration -> !isRenewal(registration, state) && !isAwaited(registration, state);
             // Only the writer of a document can tell progress from growth, and so checks the memory itself.
-            case Command.WriteDocument _, Command.Begin _, Command.Enlist _, Command.Resume _, Command.Locking _ ->
-                startsWork(command);
-            case Command.AbortIfExpired _,
-                    Command.Acknowledge _,
-                    Command.ReportHazard _,
-                    Command.ReportFailure _,
-                    Command.Retry _,
-                    Command.Resolve _,
-                    Command.Deregister _,
-                    Command.ReportReach _,
-                    Command.AdoptPolicy _,
-                    Command.AnnounceNode _,
-                    Command.ForgetNode _,
-                    Command.RaiseLevel _,
-                    Command.RecordAction _,
-                    Command.AdvanceTime _ -> false;
+            case Command.WriteDocument other -> startsWork(command);
+            case Command.Begin other -> startsWork(command);
+            case Command.Enlist other -> startsWork(command);
+            case Command.Resume other -> startsWork(command);
+            case Command.Locking other -> startsWork(command);
+            case Command.AbortIfExpired other -> false;
+            case Command.Acknowledge other -> false;
+            case Command.ReportHazard other -> false;
+            case Command.ReportFailure other -> false;
+            case Command.Retry other -> false;
+            case Command.Resolve other -> false;
+            case Command.Deregister other -> false;
+            case Command.ReportReach other -> false;
+            case Command.AdoptPolicy other -> false;
+            case Command.AnnounceNode other -> false;
+            case Command.ForgetNode other -> false;
+            case Command.RaiseLevel other -> false;
+            case Command.RecordAction other -> false;
+            case Command.AdvanceTime other -> false;
         };
     }
 
