@@ -34,7 +34,7 @@ final class ValueGraph {
     private static final String EMPTY = Fingerprint.hash(Stream.empty());
     private static final Set<String> ZEROS = Set.of("=0", "=0.0", "=false", "=\0");
 
-    /** How many references deep each object in a cycle is told apart by its neighbours. */
+    /** How many references deep each object in a cycle is distinguished by its neighbours. */
     private static final int CYCLE_ROUNDS = 8;
 
     private final Entities entities;
