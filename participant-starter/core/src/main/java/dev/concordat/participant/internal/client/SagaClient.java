@@ -67,7 +67,7 @@ public final class SagaClient {
         /** Returns the abort reason for a saga that cannot continue without this request. */
         public String abortReason() {
             if (isLost()) {
-                return CommitReply.NothingDecided.UNAVAILABLE;
+                return CommitReply.NothingDecided.reasonWithoutResponse(detail);
             }
             return status == 413 ? AbortHeader.TOO_LARGE : CommitReply.NothingDecided.REJECTED;
         }

@@ -129,7 +129,9 @@ final class AcquiredLock implements TimedLock {
             }
         } catch (DataAccessException | GlobalTransactionException e) {
             transaction.abort(
-                    e instanceof TransientDataAccessException ? NothingDecided.UNAVAILABLE : NothingDecided.REJECTED,
+                    e instanceof TransientDataAccessException
+                            ? NothingDecided.reasonWithoutResponse(String.valueOf(e.getMessage()))
+                            : NothingDecided.REJECTED,
                     "the lock " + name + " could not be kept until the end of the transaction: " + e.getMessage());
         }
         context.releases().add(deferred);

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.lock;
 
 import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.request.CommitReply.NothingDecided;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.dao.TransientDataAccessResourceException;
@@ -24,8 +25,11 @@ final class LockFailures {
         String failed = "The request for the lock " + locks + " failed: ";
         return switch (reply.problem()) {
             case LockClient.Reply.NO_RESPONSE ->
-                new TransientDataAccessResourceException(
-                        failed + reply.detail() + ". Locks need a quorum of coordinators at feature level 6 or higher");
+                new TransientDataAccessResourceException(failed
+                        + reply.detail()
+                        + (NothingDecided.reasonWithoutResponse(reply.detail()).equals(NothingDecided.TLS_FAILURE)
+                                ? " (" + NothingDecided.TLS_FAILURE + ")"
+                                : ". Locks need a quorum of coordinators at feature level 6 or higher"));
             case "not-found" ->
                 new InvalidDataAccessApiUsageException(failed
                         + "the coordinators do not support locks, or not this name behind a proxy. Upgrade them");

@@ -44,7 +44,12 @@ public sealed interface CommitReply {
 
         /** Creates the reply for a request that no coordinator accepted. */
         public NothingDecided(String detail) {
-            this(detail.contains(RequestResult.NotDelivered.TLS_FAILURE) ? TLS_FAILURE : UNAVAILABLE, detail);
+            this(reasonWithoutResponse(detail), detail);
+        }
+
+        /** Returns the abort reason for any request that got no response, from the text that describes its result. */
+        public static String reasonWithoutResponse(String detail) {
+            return detail.contains(RequestResult.NotDelivered.TLS_FAILURE) ? TLS_FAILURE : UNAVAILABLE;
         }
 
         @Override

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.participant.internal.settings.CoordinatorBundle;
+import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.verification.support.TestCa;
 import dev.concordat.verification.support.TlsIdentity;
 import java.io.DataInputStream;
@@ -67,6 +68,8 @@ class ConnectionSettingsTest {
             assertThat(CommitReply.of(result, ResponseBodies::decision))
                     .isInstanceOfSatisfying(CommitReply.NothingDecided.class, reply -> assertThat(reply.reason())
                             .isEqualTo("tls-failure"));
+            assertThat(new SagaClient.Reply(0, false, JsonValue.MISSING, result.toString()).abortReason())
+                    .isEqualTo("tls-failure");
         }
     }
 
