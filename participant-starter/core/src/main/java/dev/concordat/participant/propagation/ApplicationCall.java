@@ -1,11 +1,15 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.http.CallFailures;
+import dev.concordat.participant.internal.http.CallTarget;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +21,58 @@ final class ApplicationCall implements CallFailures.Listener {
     private static final int FIRST_ERROR = 400;
 
     private final List<OutgoingCall> exchanges = new CopyOnWriteArrayList<>();
+    private final List<Write> writes = new ArrayList<>();
+    private final @Nullable ApplicationCall outer;
+
+    /** An exchange that has reported work. The body is computed only to compare two requests. */
+    private record Write(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+
+        boolean isRepeatedBy(Write later) {
+            return exchange.hasWork()
+                    && !exchange.equals(later.exchange)
+                    && method.equals(later.method)
+                    && address.equals(later.address)
+                    && body.get().equals(later.body.get());
+        }
+    }
+
+    ApplicationCall() {
+        this(null);
+    }
+
+    /** Creates a call whose exchanges also belong to {@code outer}, which is watched further up in the client. */
+    ApplicationCall(@Nullable ApplicationCall outer) {
+        this.outer = outer;
+    }
 
     void add(OutgoingCall exchange) {
         exchanges.add(exchange);
+        if (outer != null) {
+            outer.add(exchange);
+        }
+    }
+
+    /**
+     * Aborts if this exchange and an equal request of the same call have both written. Neither can be left out, because
+     * the application may receive either response. Call it after the response is recorded.
+     */
+    synchronized void checkRepeat(OutgoingCall exchange, String method, URI address, Supplier<?> body) {
+        if (outer != null) {
+            outer.checkRepeat(exchange, method, address, body);
+        }
+        if (!exchange.hasWork()) {
+            return;
+        }
+        Write write = new Write(exchange, method, address, body);
+        if (writes.stream().anyMatch(earlier -> earlier.isRepeatedBy(write))) {
+            exchange.scope()
+                    .branches()
+                    .setRollbackOnly(
+                            "lost-call",
+                            "the request to " + CallTarget.of(address) + " was repeated after it had succeeded, so its"
+                                    + " work would commit twice. Let interceptors retry only errors");
+        }
+        writes.add(write);
     }
 
     /** Whether a failure would have anything to undo. */

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.NonRedirectingConnector;
 import dev.concordat.participant.internal.http.PortableHeaders;
 import dev.concordat.participant.internal.http.Redirect;
+import dev.concordat.participant.internal.http.WatchedWebClient;
 import dev.concordat.protocol.TransactionHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +65,8 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     /** Runs above the filters that may turn a success into a failure. */
     private static Mono<ClientResponse> watchOuterFilters(ClientRequest request, ExchangeFunction next) {
-        return Mono.defer(() -> {
-            ApplicationCall whole = new ApplicationCall();
+        return Mono.deferContextual(context -> {
+            ApplicationCall whole = newCall(context);
             return WatchedClientResponse.of(
                     next.exchange(
                             ClientRequest.from(request).attribute(CALL, whole).build()),
@@ -92,11 +93,17 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
-            ApplicationCall whole = request.attribute(CALL).orElse(null) instanceof ApplicationCall outer
-                    ? outer
-                    : new ApplicationCall();
+            ApplicationCall whole =
+                    request.attribute(CALL).orElse(null) instanceof ApplicationCall outer ? outer : newCall(context);
             return WatchedClientResponse.of(exchange(scope(request, context), whole, request, next, 0), whole);
         });
+    }
+
+    /** Creates a call that also fails if the publisher fails which a client bean has returned. */
+    private static ApplicationCall newCall(ContextView context) {
+        return new ApplicationCall(context.<WatchedWebClient.Result>getOrEmpty(WatchedWebClient.Result.class)
+                .map(result -> (ApplicationCall) result.listener(ApplicationCall::new))
+                .orElse(null));
     }
 
     private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
@@ -143,6 +150,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
                         ? context.put(NonRedirectingConnector.CallMarker.class, redirectState)
                         : context)
                 .flatMap(response -> recordResponse(call, response))
+                .doOnNext(response -> whole.checkRepeat(call, request.method().name(), request.url(), request::body))
                 .doOnError(thrown -> call.onNoResponse(thrown.getClass().getSimpleName()))
                 .doOnCancel(() -> call.onNoResponse("the call was canceled"))
                 .flatMap(response -> {

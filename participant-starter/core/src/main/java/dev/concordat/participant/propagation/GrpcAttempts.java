@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,10 +79,13 @@ final class GrpcAttempts extends ClientStreamTracer.Factory {
         return Optional.of(attempts.get(0).call);
     }
 
+    synchronized void forEach(Consumer<OutgoingCall> action) {
+        attempts.forEach(attemptTracer -> action.accept(attemptTracer.call.call()));
+    }
+
     /** Records that the application has failed to process the response. */
-    synchronized void discard(Throwable failure) {
-        attempts.forEach(attemptTracer ->
-                attemptTracer.call.call().onDiscarded(failure.getClass().getSimpleName()));
+    void discard(Throwable failure) {
+        forEach(attempt -> attempt.onDiscarded(failure.getClass().getSimpleName()));
     }
 
     /** Records all attempts, and returns the exception that replaces the call's result, if any. */

@@ -37,6 +37,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
     private volatile @Nullable ClientCall<Q, R> current;
     private volatile boolean canceled;
+    private volatile Optional<GrpcStubResult<?>> stub = Optional.empty();
 
     GrpcUnaryCall(CallOrigin origin, String method, URI address, Function<GrpcAttempts, ClientCall<Q, R>> channel) {
         this.origin = origin;
@@ -47,6 +48,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void start(Listener<R> listener, Metadata headers) {
+        stub = GrpcStubResult.above(listener);
         origin.track(address);
         try {
             send(listener, headers, open());
@@ -174,6 +176,7 @@ final class GrpcUnaryCall<Q, R> extends ClientCall<Q, R> {
                     .or(() -> Optional.of(status)
                             .filter(GrpcMapping::isUnverified)
                             .map(any -> attempts.onVotesRemoved()));
+            stub.ifPresent(result -> attempts.forEach(attempt -> result.add(attempt, address)));
             if (refusal.isPresent()) {
                 fail(refusal.get(), trailers);
             } else if (again) {

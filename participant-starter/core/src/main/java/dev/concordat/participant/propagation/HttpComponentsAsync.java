@@ -68,8 +68,8 @@ record HttpComponentsAsync(OutgoingCalls calls) implements AsyncExecChainHandler
                 request,
                 body,
                 scope,
-                opened.<AsyncExecCallback>map(exchange ->
-                                new Callback(callback, response -> call.onResponse(exchange, response), failure -> {
+                opened.<AsyncExecCallback>map(exchange -> new Callback(
+                                callback, response -> call.onResponse(exchange, request, response), failure -> {
                                     exchange.onDiscarded(failure.getClass().getSimpleName());
                                     call.onNoResponse(exchange, request, failure);
                                 }))

@@ -71,11 +71,13 @@ final class HttpComponentsCall {
         return opened;
     }
 
-    void onResponse(OutgoingCall call, HttpResponse response) {
+    void onResponse(OutgoingCall call, HttpRequest request, HttpResponse response) {
         retries.onResponse(response.getCode());
         call.onResponse(response.getCode(), name -> Arrays.stream(response.getHeaders(name))
                 .map(NameValuePair::getValue)
                 .toList());
+        // The body is not compared, because an entity may be readable only once.
+        whole.checkRepeat(call, request.getMethod(), address(request), () -> "");
     }
 
     void onNoResponse(OutgoingCall call, HttpRequest request, Throwable failure) {

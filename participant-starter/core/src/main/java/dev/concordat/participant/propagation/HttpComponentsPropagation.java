@@ -101,7 +101,7 @@ public final class HttpComponentsPropagation implements ExecChainHandler {
             throw e;
         }
         try {
-            call.onResponse(opened.get(), response);
+            call.onResponse(opened.get(), request, response);
             return response;
         } catch (RuntimeException e) {
             response.close();

@@ -12,6 +12,7 @@ import java.util.Optional;
 import okhttp3.Connection;
 import okhttp3.Interceptor;
 import okhttp3.Request;
+import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
 import okio.Buffer;
@@ -64,7 +65,30 @@ final class OkHttpCall {
         if (chain.call().isCanceled()) {
             whole.discard("it was canceled");
         }
+        if (whole.hasWork()) {
+            checkConversion(request, response);
+        }
         return watchBody(response, whole);
+    }
+
+    private void checkConversion(Request request, Response response) throws IOException {
+        try {
+            whole.watch(() -> RetrofitConversion.tryOn(request, response, this::onUnknownConverter))
+                    .ifPresent(whole::onFailure);
+        } catch (IOException | RuntimeException e) {
+            response.close();
+            throw e;
+        }
+    }
+
+    private void onUnknownConverter() {
+        if (calls.isStrict()) {
+            throw OutgoingCalls.reject(
+                    origin.scope(),
+                    "lost-call",
+                    "concordat.strict=true rejects writes through this version of Retrofit, because a failure of its"
+                            + " converter cannot be detected. Use Retrofit 3");
+        }
     }
 
     private static Response watchBody(Response response, ApplicationCall call) {
@@ -115,10 +139,29 @@ final class OkHttpCall {
             // An interceptor may catch a failure of this body and repeat the request.
             ApplicationCall attempt = new ApplicationCall();
             attempt.add(call.call());
-            return watchBody(record(call, restoreStatus(call, response)), attempt);
+            Response recorded = record(call, restoreStatus(call, response));
+            whole.checkRepeat(call.call(), request.method(), address, () -> content(request));
+            return watchBody(recorded, attempt);
         } catch (RuntimeException e) {
             response.close();
             throw e;
+        }
+    }
+
+    /** Returns the bytes of the request's body, or the body itself if it cannot be written again. */
+    private static Object content(Request request) {
+        RequestBody body = request.body();
+        if (body != null && body.isOneShot()) {
+            return body;
+        }
+        Buffer content = new Buffer();
+        try {
+            if (body != null) {
+                body.writeTo(content);
+            }
+            return content;
+        } catch (IOException notRepeatable) {
+            return request;
         }
     }
 

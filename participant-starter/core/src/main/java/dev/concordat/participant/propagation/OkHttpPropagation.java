@@ -4,8 +4,11 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.http.CallTarget;
+import dev.concordat.participant.internal.http.Fields;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
@@ -53,12 +56,43 @@ public final class OkHttpPropagation {
 
     private void onStart(Call call) {
         OkHttpCallbacks.install(call);
+        moveInterceptorFirst(call);
         Optional<OkHttpCall> current = current();
         if (current.isEmpty()) {
             calls.checkWithoutScope(() -> call.request().url().uri());
         }
         if (started.putIfAbsent(call, current) == null) {
             current.ifPresent(found -> found.origin().track(call.request().url().uri()));
+        }
+    }
+
+    /** Restores the order in a client that was derived with {@code newBuilder()}. A call reads the list after it has started. */
+    private void moveInterceptorFirst(Call call) {
+        misorderedClient(call).ifPresent(client -> {
+            List<Interceptor> interceptors = new ArrayList<>(client.interceptors());
+            interceptors.remove(applicationInterceptor);
+            interceptors.add(0, applicationInterceptor);
+            Fields.write(client, "interceptors", List.copyOf(interceptors));
+        });
+    }
+
+    private Optional<OkHttpClient> misorderedClient(Call call) {
+        return Fields.read(call, "client") instanceof OkHttpClient client
+                        && client.interceptors().indexOf(applicationInterceptor) > 0
+                ? Optional.of(client)
+                : Optional.empty();
+    }
+
+    /** Checks a call of a client whose event listener was replaced, so that the order could not be restored. */
+    private void checkInterceptorOrder(Call call, BranchScope scope) {
+        if (calls.isStrict()
+                && misorderedClient(call).isPresent()
+                && calls.isListed(call.request().url().uri())) {
+            throw OutgoingCalls.reject(
+                    scope,
+                    "lost-call",
+                    "concordat.strict=true rejects the call, because an interceptor runs before the starter's, which"
+                            + " cannot detect its failures. Call OkHttpPropagation.addTo(builder) last");
         }
     }
 
@@ -84,6 +118,8 @@ public final class OkHttpPropagation {
             rejectWebSocketIfStrict(chain.request());
             if (!seenAtStart && call.isEmpty()) {
                 checkUnknownOrigin(chain.request());
+            } else if (!seenAtStart) {
+                checkInterceptorOrder(chain.call(), call.get().origin().scope());
             }
             Response response = call.isPresent() ? call.get().run(chain) : chain.proceed(chain.request());
             keepBound &= call.isEmpty() || !isEndless(response);

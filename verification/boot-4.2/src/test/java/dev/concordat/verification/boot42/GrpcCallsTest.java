@@ -52,16 +52,20 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -171,6 +175,94 @@ class GrpcCallsTest {
         assertThatThrownBy(() -> call(rejecting, "")).isInstanceOf(StatusRuntimeException.class);
 
         assertAborts("lost-call");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLACES_STATUS, false", "REPLACES_STATUS, true", "DROPS_MESSAGE, false"})
+    void aFailureThatAnOuterInterceptorReportsAborts(OuterInterceptor interceptor, boolean async) throws IOException {
+        Channel channel = ClientInterceptors.intercept(below(participant()), interceptor, OuterInterceptor.FORWARDS);
+
+        assertThatThrownBy(() -> assertThat(async ? callAsync(channel) : call(channel, ""))
+                        .isNotNull())
+                .hasMessageContaining("INTERNAL");
+        assertAborts("lost-call");
+    }
+
+    @Test
+    void anOuterInterceptorThatRepeatsAWriteAborts() throws IOException {
+        call(ClientInterceptors.intercept(below(participant()), OuterInterceptor.REPEATS), "");
+
+        assertAborts("lost-call");
+    }
+
+    @Test
+    void anOuterInterceptorMayRepeatAFailedCall() throws IOException {
+        AtomicBoolean first = new AtomicBoolean(true);
+        Channel failingOnce = below(serve(participant("i-0", "i-0"), (request, response) -> {
+            if (first.getAndSet(false)) {
+                response.onError(Status.ABORTED.asException());
+            } else {
+                write(request, response);
+            }
+        }));
+
+        assertThat(call(ClientInterceptors.intercept(failingOnce, OuterInterceptor.REPEATS), ""))
+                .isEqualTo("written");
+        assertCommits();
+    }
+
+    @Test
+    void callsThroughAnOuterInterceptorCommit() throws Exception {
+        Channel channel = ClientInterceptors.intercept(below(participant()), OuterInterceptor.FORWARDS);
+
+        assertThat(List.of(call(channel, ""), call(channel, ""), callAsync(channel)))
+                .containsOnly("written");
+        assertThat(registry.rollbackCause()).isEmpty();
+    }
+
+    @Test
+    void aResponseThatCannotBeParsedLeavesNothingToCommit() throws IOException {
+        MethodDescriptor<String, String> unparsable = Stock.ADD.toBuilder()
+                .setResponseMarshaller(new MethodDescriptor.Marshaller<>() {
+                    @Override
+                    public InputStream stream(String value) {
+                        return InputStream.nullInputStream();
+                    }
+
+                    @Override
+                    public String parse(InputStream stream) {
+                        throw new IllegalArgumentException("garbled");
+                    }
+                })
+                .build();
+        Channel channel = below(participant());
+
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, unparsable, CallOptions.DEFAULT, ""))
+                .hasRootCauseMessage("garbled");
+        assertThat(registry.sealForCompletion()).isNotInstanceOf(CompletionIntent.Commit.class);
+    }
+
+    private static String callAsync(Channel channel) throws Exception {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(channel.newCall(Stock.ADD, CallOptions.DEFAULT), "", new StreamObserver<String>() {
+            private String value = "";
+
+            @Override
+            public void onNext(String message) {
+                value = message;
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                result.complete(value);
+            }
+        });
+        return result.get();
     }
 
     @ParameterizedTest

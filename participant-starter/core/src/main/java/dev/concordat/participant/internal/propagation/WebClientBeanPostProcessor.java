@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.propagation;
 
+import dev.concordat.participant.internal.http.WatchedWebClient;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import java.util.function.Supplier;
 import org.springframework.aop.support.AopUtils;
@@ -31,7 +32,8 @@ public final class WebClientBeanPostProcessor implements BeanPostProcessor, Prio
         if (bean instanceof WebClient.Builder builder) {
             filter.get().customize(builder);
         }
-        return bean instanceof WebClient client ? filter.get().instrument(client) : bean;
+        return WatchedWebClient.decorate(
+                bean instanceof WebClient client ? filter.get().instrument(client) : bean);
     }
 
     @Override
