@@ -31,6 +31,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -283,6 +284,32 @@ class StrictModeIT {
         assertThat(catchThrowable(done::await)).isNull();
 
         assertThat(matrix.settledRows()).containsExactly("committed");
+    }
+
+    @Test
+    void subscriptionThatBypassesReactorsHookParticipatesAndIsAwaited() {
+        Mono<String> assembledOutside = twoCalls();
+        List<Runnable> subscriptions = List.of(
+                () -> twoCalls().subscribe(new BaseSubscriber<String>() {}),
+                () -> assembledOutside.subscribe(new BaseSubscriber<String>() {}),
+                () -> twoCalls().flux().replay().connect(),
+                () -> twoCalls().flux().replay().autoConnect(0));
+
+        for (Runnable subscription : subscriptions) {
+            matrix.clear();
+            assertThatThrownBy(() -> global.alone(() -> {
+                        subscription.run();
+                        throw new IllegalStateException("after all");
+                    }))
+                    .hasMessage("after all");
+            global.alone(subscription);
+
+            assertThat(matrix.settledRows()).containsExactlyInAnyOrder("debit", "credit");
+        }
+    }
+
+    private Mono<String> twoCalls() {
+        return post("debit").delayElement(Duration.ofMillis(200)).flatMap(response -> post("credit"));
     }
 
     @Test

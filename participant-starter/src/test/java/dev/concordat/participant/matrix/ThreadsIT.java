@@ -38,6 +38,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -295,7 +296,19 @@ class ThreadsIT {
                 .hasMessage("after all");
 
         assertThat(matrix.settledRows()).containsExactly("independent");
-        assertThat(log.getAll()).containsOnlyOnce("calls subscribe() and does not wait");
+        assertThat(log.getAll().lines())
+                .filteredOn(line -> line.contains("calls subscribe()") && line.contains("StaysIndependent"))
+                .hasSize(1);
+    }
+
+    @Test
+    void subscriptionThatBypassesReactorsHookIsLoggedToo(CapturedOutput log) {
+        global.alone(() -> Mono.delay(Duration.ofMillis(1)).subscribe(new BaseSubscriber<Long>() {}));
+        global.alone(() -> Mono.delay(Duration.ofMillis(1)).flux().replay().connect());
+
+        assertThat(log.getAll().lines())
+                .filteredOn(line -> line.contains("calls subscribe()") && line.contains("IsLoggedToo"))
+                .hasSize(2);
     }
 
     @Test

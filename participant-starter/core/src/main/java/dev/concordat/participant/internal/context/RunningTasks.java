@@ -34,12 +34,18 @@ public final class RunningTasks {
         RunningTask task = RunningTask.inspect();
         // A pool that has run a submitted task may do so again, whatever it runs in between. A JDK pool that runs
         // scheduled methods or listeners may do so at any time.
-        if (task.jdkPool() && task.source() != Source.REACTOR) {
+        if (task.jdkPool() && !isReactorsOwnPool(task)) {
             LAST.set(Source.EXECUTOR);
         } else if (last != Source.EXECUTOR && last != Source.CLIENT) {
             LAST.set(task.source());
         }
         return task.source();
+    }
+
+    /** A scheduler may also be built on a pool that the application shares with other tasks. */
+    private static boolean isReactorsOwnPool(RunningTask task) {
+        return task.source() == Source.REACTOR
+                && Thread.currentThread().getName().startsWith("boundedElastic-");
     }
 
     private static boolean tryAcquireInspection() {

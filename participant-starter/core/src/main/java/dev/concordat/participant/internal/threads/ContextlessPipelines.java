@@ -8,7 +8,10 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import reactor.core.publisher.Hooks;
 
-/** In strict mode, propagates to Reactor's threads that the subscribing task has no transaction context. */
+/**
+ * Strict mode's hooks in pipelines outside a transaction. They propagate to Reactor's threads that the subscribing task has no
+ * transaction context, and see a transaction that subscribes later.
+ */
 public final class ContextlessPipelines implements BeanFactoryPostProcessor, DisposableBean {
 
     static final String KEY = "concordat.contextless";
@@ -20,10 +23,12 @@ public final class ContextlessPipelines implements BeanFactoryPostProcessor, Dis
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         ContextRegistry.getInstance().registerThreadLocalAccessor(KEY, Handover.PROPAGATED_LOSS);
         Hooks.onLastOperator(hook, Subscriptions::markIfContextless);
+        Hooks.onEachOperator(hook, DirectSubscriptions::decorateOutsideScope);
     }
 
     @Override
     public void destroy() {
         Hooks.resetOnLastOperator(hook);
+        Hooks.resetOnEachOperator(hook);
     }
 }

@@ -24,6 +24,7 @@ public final class ReactorPropagation implements BeanFactoryPostProcessor, Dispo
         synchronized (OPEN) {
             OPEN.add(this);
             Hooks.onLastOperator(HOOK, Subscriptions::intercept);
+            Hooks.onEachOperator(HOOK, DirectSubscriptions::decorateInScope);
             if (!Hooks.isAutomaticContextPropagationEnabled()) {
                 ENABLED_BY.add(this);
                 Hooks.enableAutomaticContextPropagation();
@@ -36,6 +37,7 @@ public final class ReactorPropagation implements BeanFactoryPostProcessor, Dispo
         synchronized (OPEN) {
             if (OPEN.remove(this) && OPEN.isEmpty()) {
                 Hooks.resetOnLastOperator(HOOK);
+                Hooks.resetOnEachOperator(HOOK);
                 if (!ENABLED_BY.isEmpty()) {
                     ENABLED_BY.clear();
                     Hooks.disableAutomaticContextPropagation();

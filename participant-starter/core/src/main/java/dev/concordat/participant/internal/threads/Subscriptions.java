@@ -10,9 +10,7 @@ import java.lang.StackWalker.StackFrame;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.CorePublisher;
@@ -20,7 +18,6 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.ParallelFlux;
-import reactor.util.context.Context;
 
 /**
  * Decides whether a Reactor subscription that is made in a global transaction participates. Reactor itself adds the
@@ -68,7 +65,7 @@ final class Subscriptions {
         }
         Caller caller = Caller.find();
         if (caller.waits()) {
-            new Participant(subscriber, scope, ContextSnapshot.capture().orElse(null), false).subscribeTo(source);
+            new ScopedSubscriber(subscriber, scope, ContextSnapshot.capture().orElse(null), false).subscribeTo(source);
         } else if (!scope.policy().joinsSubscriptions()) {
             caller.application().ifPresent(Subscriptions::warn);
             BranchScope.Binding hidden = ThreadBinding.pushHidden(scope);
@@ -78,21 +75,18 @@ final class Subscriptions {
                 hidden.close();
             }
         } else if (caller.application().isPresent()) {
-            // Without strict mode the decision does not wait, because released programs have endless subscriptions.
-            ContextSnapshot task =
-                    scope.policy().strict() ? ContextSnapshot.capture().orElse(null) : null;
-            new Participant(subscriber, scope, task, true).subscribeTo(source);
+            ScopedSubscriber.unawaited(subscriber, scope).subscribeTo(source);
         } else {
             forward(source, subscriber);
         }
     }
 
     /** {@code Flux.from} restores the context for a publisher that is not Reactor's own, as Reactor would. */
-    private static void forward(CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
+    static void forward(CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
         Flux.from(source).subscribe(subscriber);
     }
 
-    private static void warn(StackFrame frame) {
+    static void warn(StackFrame frame) {
         String site = frame.toStackTraceElement().toString();
         if (WARNED.putIfAbsent(site, true)) {
             LOG.warn(
@@ -128,84 +122,6 @@ final class Subscriptions {
                 }
                 return new Caller(waits, Optional.empty());
             });
-        }
-    }
-
-    /**
-     * Adds the scope to a subscriber's context, and binds it for each signal. Otherwise Reactor would restore the target's own
-     * context, which lacks the scope, for its callbacks and the next stages of its future.
-     *
-     * @param task makes the decision wait until the subscription ends; null if it does not wait
-     * @param unobserved whether no caller receives the pipeline's failure
-     */
-    private record Participant(
-            CoreSubscriber<Object> target,
-            BranchScope scope,
-            @Nullable ContextSnapshot task,
-            boolean unobserved) implements CoreSubscriber<Object> {
-
-        void subscribeTo(CorePublisher<Object> source) {
-            inScope(() -> forward(source, this));
-        }
-
-        @Override
-        public Context currentContext() {
-            return target.currentContext().put(BranchScope.CONTEXT_KEY, scope);
-        }
-
-        @Override
-        public void onSubscribe(Subscription subscription) {
-            target.onSubscribe(new Subscription() {
-                @Override
-                public void request(long count) {
-                    inScope(() -> subscription.request(count));
-                }
-
-                @Override
-                public void cancel() {
-                    endAfter(subscription::cancel);
-                }
-            });
-        }
-
-        @Override
-        public void onNext(Object value) {
-            inScope(() -> target.onNext(value));
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            if (unobserved && task != null) {
-                task.onUncaughtFailure(failure);
-            }
-            endAfter(() -> inScope(() -> target.onError(failure)));
-        }
-
-        @Override
-        public void onComplete() {
-            endAfter(() -> inScope(target::onComplete));
-        }
-
-        private void inScope(Runnable signal) {
-            BranchScope.Binding binding =
-                    BranchScope.current().filter(scope::equals).isPresent()
-                            ? ThreadBinding.pushAgain(scope)
-                            : ContextSnapshot.beginTaskIn(scope);
-            try {
-                signal.run();
-            } finally {
-                binding.close();
-            }
-        }
-
-        private void endAfter(Runnable signal) {
-            try {
-                signal.run();
-            } finally {
-                if (task != null) {
-                    task.drop();
-                }
-            }
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -61,6 +62,16 @@ class RunningTaskTest {
     void busyProcessFindsATaskOnAPoolThatHasRunAScheduledMethod() throws Exception {
         pool.submit(new ScheduledMethodRunnable(this, getClass().getDeclaredMethod("checkOften")))
                 .get();
+
+        assertThat(pool.submit(() -> RunningTasks.source()).get()).isEqualTo(Source.EXECUTOR);
+    }
+
+    @Test
+    void busyProcessFindsATaskOnAPoolThatAReactorSchedulerShares() throws Exception {
+        Flux.range(0, 2_000)
+                .publishOn(Schedulers.fromExecutor(pool))
+                .map(number -> RunningTasks.source())
+                .blockLast();
 
         assertThat(pool.submit(() -> RunningTasks.source()).get()).isEqualTo(Source.EXECUTOR);
     }
