@@ -94,12 +94,15 @@ class StartupTrialIT {
     @EnumSource
     void instancesThatStartTogetherLeaveNothingBehind(Server server) {
         Database database = RunningService.createDatabase(server);
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            Stream.generate(() -> CompletableFuture.runAsync(
-                            () -> RunningService.start(plain(database)).close(), threads))
+        // Spring Boot cannot configure logging concurrently, and skips that while another application is running.
+        RunningService other = RunningService.start(plain(RunningService.createDatabase(server)));
+        try (other;
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<CompletableFuture<RunningService>> starts = Stream.generate(
+                            () -> CompletableFuture.supplyAsync(() -> RunningService.start(plain(database)), threads))
                     .limit(3)
-                    .toList()
-                    .forEach(CompletableFuture::join);
+                    .toList();
+            starts.stream().map(CompletableFuture::join).toList().forEach(RunningService::close);
         }
         assertThat(prepared(server, database)).isEmpty();
         assertThat(new JdbcTemplate(plain(database)).queryForList("select * from concordat_fence"))
