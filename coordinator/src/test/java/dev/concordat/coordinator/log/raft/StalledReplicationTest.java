@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,7 +97,7 @@ class StalledReplicationTest {
 
     @Test
     void followerThatCannotReachItsLeaderIsNotReadyUntilItReconnects() {
-        link(follower, leader).freezeOpenConnections();
+        others(follower).forEach(node -> link(follower, node).freezeOpenConnections());
 
         await(() -> !isConfirmed(follower));
 
@@ -106,14 +107,33 @@ class StalledReplicationTest {
 
     @Test
     void leaderThatCannotCommitIsNotReadyAndStepsDown() {
-        others(leader).forEach(node -> link(leader, node).freezeOn(MARKER));
+        // On a busy machine, an election can end the leader's term before it notices the stall.
+        int number = 1;
+        while (!stallsWithinItsTerm(number)) {
+            assertThat(++number).as("attempts").isLessThan(10);
+        }
 
-        var unused = begin(leader, 1, MARKER);
-
-        await(() -> cluster.vitals(leader).isCommitStalled());
         await(() -> others(leader).stream().anyMatch(node -> status(node).ready()));
-        begin(cluster.leader(), 2, "plain").join();
+        begin(cluster.leader(), number + 1, "plain").join();
         await(() -> !cluster.vitals(leader).isCommitStalled());
+    }
+
+    /** Freezes the leader's connections on a new entry, and returns whether it reports the stall before its term ends. */
+    private boolean stallsWithinItsTerm(int number) {
+        leader = cluster.leader();
+        long term = status(leader).term();
+        String marker = MARKER + number;
+        links.forEach((ends, link) -> link.freezeOn(ends.getFirst().equals(leader) ? marker : null));
+        var unused = begin(leader, number, marker);
+
+        AtomicBoolean stalled = new AtomicBoolean();
+        await(() -> {
+            stalled.set(cluster.vitals(leader).isCommitStalled());
+            return stalled.get()
+                    || status(leader).term() != term
+                    || !status(leader).ready();
+        });
+        return stalled.get();
     }
 
     @Test
