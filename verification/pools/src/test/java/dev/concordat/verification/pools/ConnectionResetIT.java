@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
+import org.apache.commons.dbcp2.DelegatingConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -213,7 +214,7 @@ class ConnectionResetIT {
                 .hasStackTraceContaining("StrayThreadException");
     }
 
-    /** Hides the type of a pool. */
+    /** Hides the type of a pool and of its connections. */
     private static final class UnknownPool extends AbstractDataSource {
         private final DataSource pool;
 
@@ -223,7 +224,7 @@ class ConnectionResetIT {
 
         @Override
         public Connection getConnection() throws SQLException {
-            return pool.getConnection();
+            return new DelegatingConnection<>(pool.getConnection());
         }
 
         @Override

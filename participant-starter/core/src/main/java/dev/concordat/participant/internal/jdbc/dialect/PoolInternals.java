@@ -50,8 +50,8 @@ public final class PoolInternals {
     }
 
     /**
-     * Whether closing the connection closes a handle such as that of Tomcat's pool. Only lazy and logging proxies are known
-     * to forward {@code close()}; another wrapper may share its connection. Does not fetch a lazy connection.
+     * Whether the connection comes from Tomcat's pool, behind any wrappers. Spring's proxies do not count, because they share
+     * their connection, except for the lazy one, which this check does not fetch.
      */
     public static boolean closesPooledConnection(Connection connection) {
         try {
@@ -60,10 +60,19 @@ public final class PoolInternals {
                     : loggingProxyTarget(connection);
             return target instanceof Connection inner
                     ? closesPooledConnection(inner)
-                    : connection instanceof javax.sql.PooledConnection;
+                    : !(connection instanceof ConnectionProxy) && tomcatConnection(connection) != null;
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.debug("Could not find the target of a connection proxy", e);
             return false;
+        }
+    }
+
+    /** Tomcat's pool unwraps to its own class, although {@code isWrapperFor} denies it. */
+    private static @Nullable Object tomcatConnection(Connection connection) {
+        try {
+            return TOMCAT == null ? null : connection.unwrap(TOMCAT);
+        } catch (SQLException anotherPool) {
+            return null;
         }
     }
 
@@ -83,10 +92,10 @@ public final class PoolInternals {
             if (AGROAL != null && AGROAL.isInstance(pooled)) {
                 Object handler = AGROAL.getMethod("getHandler").invoke(pooled);
                 handler.getClass().getMethod("setFlushOnly").invoke(handler);
-            } else if (TOMCAT != null && pooled instanceof javax.sql.PooledConnection) {
-                TOMCAT.getMethod("setDiscarded", boolean.class).invoke(pooled.unwrap(TOMCAT), true);
+            } else if (TOMCAT != null && tomcatConnection(pooled) != null) {
+                TOMCAT.getMethod("setDiscarded", boolean.class).invoke(tomcatConnection(pooled), true);
             }
-        } catch (ReflectiveOperationException | SQLException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.debug("Could not mark a connection for eviction from its pool", e);
         }
     }
