@@ -355,6 +355,21 @@ tests:
       - eval_time: 2m
         alertname: ConcordatLockHeldTooLong
         exp_alerts: []
+  - name: ConcordatTableNotPurged is raised, but not for a few rows that must stay
+    interval: 1m
+    input_series:
+      - {series: 'concordat_purge_oldest_age_seconds{job="concordat-service",instance="bank-a",table="concordat_fence"}', values: '777600x70'}
+      - {series: 'concordat_purge_overdue{job="concordat-service",instance="bank-a",table="concordat_fence"}', values: '2000x70'}
+      - {series: 'concordat_purge_oldest_age_seconds{job="concordat-service",instance="bank-b",table="concordat_fence"}', values: '777600x70'}
+      - {series: 'concordat_purge_overdue{job="concordat-service",instance="bank-b",table="concordat_fence"}', values: '3x70'}
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: ConcordatTableNotPurged
+        exp_alerts:
+          - exp_labels: {job: concordat-service, instance: bank-a, table: concordat_fence, severity: warning}
+            exp_annotations:
+              summary: 'bank-a does not purge concordat_fence, whose oldest row is 9d 0h 0m 0s old'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-table-is-not-purged
   - name: ConcordatOutboxBacklogOld is raised
     interval: 5s
     input_series:

@@ -141,6 +141,14 @@ groups:
           summary: '{{ $labels.instance }} writes or calls a service from a task without a transaction context'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#work-has-no-transaction-context
 
+      - alert: ConcordatTableNotPurged
+        expr: concordat_purge_oldest_age_seconds and concordat_purge_overdue > 100
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} does not purge {{ $labels.table }}, whose oldest row is {{ $value | humanizeDuration }} old'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-table-is-not-purged
+
       - alert: ConcordatOutboxBacklogOld
         expr: concordat_outbox_backlog_age_seconds > 120
         for: 1m

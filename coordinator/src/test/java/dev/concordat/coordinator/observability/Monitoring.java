@@ -75,6 +75,7 @@ public final class Monitoring {
         metrics.remove("up");
         metrics.removeIf(name -> name.startsWith("concordat_prepared_")
                 || name.startsWith("concordat_outbox_")
+                || name.startsWith("concordat_purge_")
                 || name.startsWith("concordat_contextless_"));
         return metrics;
     }

@@ -5,17 +5,22 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
 import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.properties.FenceProperties;
+import dev.concordat.participant.internal.properties.PurgeProperties;
+import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
+import java.util.List;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Configures the background maintenance of the participating databases. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties(FenceProperties.class)
+@EnableConfigurationProperties({FenceProperties.class, PurgeProperties.class})
 class DatabaseMaintenanceConfiguration {
 
     private static final Duration INQUIRY_BUDGET = Duration.ofSeconds(5);
@@ -26,7 +31,9 @@ class DatabaseMaintenanceConfiguration {
             Identity identity,
             Clusters clusters,
             ConcordatProperties properties,
-            FenceProperties fence) {
+            FenceProperties fence,
+            PurgeProperties purge) {
+        List<ParticipantName> participants = purge.participants(identity.participant());
         Duration retention = fence.retention().orElse(null);
         return new DatabaseMaintenance(
                 dataSources,
@@ -34,11 +41,18 @@ class DatabaseMaintenanceConfiguration {
                 clusters,
                 retention == null
                         ? null
-                        : (database, cluster) -> new FencePurge(
-                                database.source(),
-                                database.phaseTwo(),
-                                new Gid.Owner(cluster.id(), identity.participant()),
-                                retention,
-                                inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)));
+                        : (database, cluster) -> participants.stream()
+                                .<Purge<?>>map(participant -> new Purge<>(
+                                        FenceTable.NAME,
+                                        database.source(),
+                                        new FencePurge(
+                                                database.phaseTwo(),
+                                                new Gid.Owner(cluster.id(), identity.participant()),
+                                                participant,
+                                                retention,
+                                                inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)),
+                                        retention,
+                                        System::nanoTime))
+                                .toList());
     }
 }

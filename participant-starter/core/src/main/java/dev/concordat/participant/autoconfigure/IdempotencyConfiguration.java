@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
 import dev.concordat.participant.internal.properties.OnePhaseProperties;
+import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.protocol.internal.json.Json;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -20,7 +21,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Configures idempotency keys. The database is not touched unless the application uses one. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JdbcTemplate.class)
-@EnableConfigurationProperties(IdempotencyProperties.class)
+@EnableConfigurationProperties({IdempotencyProperties.class, PurgeProperties.class})
 class IdempotencyConfiguration {
 
     @Bean
@@ -28,11 +29,13 @@ class IdempotencyConfiguration {
             ConfigurableListableBeanFactory beans,
             Identity identity,
             ConcordatProperties properties,
-            IdempotencyProperties idempotency) {
+            IdempotencyProperties idempotency,
+            PurgeProperties purge) {
         return new KeyDatabase(
                 beans,
                 identity.participant(),
                 idempotency,
+                purge,
                 properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS);
     }
 

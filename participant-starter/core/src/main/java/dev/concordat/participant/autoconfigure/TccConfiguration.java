@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.properties.FenceProperties;
+import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.tcc.ResolvedBranches;
@@ -93,7 +94,9 @@ class TccConfiguration {
                         branch -> coordinators(context, branch),
                         context.getBean(Identity.class).participant()),
                 context.getBean(ConcordatProperties.class).phaseTwo().poolSize(),
-                context.getBean(FenceProperties.class).retention().orElse(null));
+                context.getBean(FenceProperties.class).retention().orElse(null),
+                context.getBean(PurgeProperties.class)
+                        .participants(context.getBean(Identity.class).participant()));
     }
 
     private static Optional<CoordinatorClient> coordinators(ApplicationContext context, BranchKey branch) {

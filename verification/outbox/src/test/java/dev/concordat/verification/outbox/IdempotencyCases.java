@@ -19,6 +19,7 @@ import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.UnstorableResultException;
 import dev.concordat.participant.internal.idempotency.KeyDatabase;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
+import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.ConcordatTest;
@@ -639,8 +640,12 @@ abstract class IdempotencyCases {
         jdbc.update(
                 "update concordat_idempotency set created_at = created_at - interval '2' day where idempotency_key = ? and operation <> 'once'",
                 key);
-        KeyDatabase restarted =
-                new KeyDatabase(beans, new ParticipantName("shop"), beans.getBean(IdempotencyProperties.class), false);
+        KeyDatabase restarted = new KeyDatabase(
+                beans,
+                new ParticipantName("shop"),
+                beans.getBean(IdempotencyProperties.class),
+                new PurgeProperties(List.of()),
+                false);
         try {
             restarted.afterSingletonsInstantiated();
             await().atMost(Duration.ofMinutes(1)).until(() -> pay().run() == 3);

@@ -5,7 +5,10 @@ import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
+import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
@@ -13,6 +16,8 @@ import dev.concordat.protocol.ParticipantName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,31 +35,33 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Opens the table of idempotency keys when it is first needed, and purges it from then on. Thread-safe. */
-public final class KeyDatabase implements SmartInitializingSingleton, DisposableBean {
+public final class KeyDatabase implements SmartInitializingSingleton, DisposableBean, PurgeSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyDatabase.class);
-    private static final long MIN_PURGE_SECONDS = 1;
-    private static final long MAX_PURGE_SECONDS = 30;
     private static final String REMEDY =
             "Set concordat.idempotency.data-source to the name of a participating DataSource bean of one PostgreSQL, MySQL or MariaDB database.";
 
     private final ConfigurableListableBeanFactory beans;
     private final ParticipantName participant;
+    private final List<ParticipantName> purged;
     private final @Nullable String dataSourceName;
     private final Optional<Duration> retention;
     private final boolean mayCreate;
     private final BackgroundWork background = new BackgroundWork(1);
     private final SingletonSupplier<Optional<KeyTable>> store =
             SingletonSupplier.of(() -> ExemptWrites.call(this::open));
+    private volatile List<Purge<?>> purges = List.of();
 
     /** {@code mayCreate} is whether the starter may create tables. */
     public KeyDatabase(
             ConfigurableListableBeanFactory beans,
             ParticipantName participant,
             IdempotencyProperties properties,
+            PurgeProperties purge,
             boolean mayCreate) {
         this.beans = beans;
         this.participant = participant;
+        this.purged = purge.participants(participant);
         this.dataSourceName = properties.dataSource();
         this.retention = properties.retentionPeriod();
         this.mayCreate = mayCreate;
@@ -81,7 +88,16 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
 
     /** Deletes the keys of all finished calls, for tests. */
     public void clear() {
-        store().purge(Duration.ZERO);
+        purge(store(), participant, Duration.ZERO).finishPass();
+    }
+
+    private Purge<?> purge(KeyTable keys, ParticipantName name, Duration age) {
+        return keys.purge(name, Objects.requireNonNullElse(dataSourceName, "the primary one"), age);
+    }
+
+    @Override
+    public List<Purge<?>> purges() {
+        return purges;
     }
 
     KeyTable store() {
@@ -99,10 +115,12 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
                             () -> ExemptWrites.call(() -> open(dataSource)),
                             task -> new Thread(null, task, "concordat-idempotency-table", 0, false).start())
                     .join();
-            opened.ifPresent(keys -> retention.ifPresent(age -> background.repeat(
-                    "purge idempotency keys",
-                    Duration.ofSeconds(Math.max(MIN_PURGE_SECONDS, Math.min(MAX_PURGE_SECONDS, age.toSeconds()))),
-                    () -> keys.purge(age))));
+            opened.ifPresent(keys -> retention.ifPresent(age -> {
+                purges = purged.stream()
+                        .<Purge<?>>map(name -> purge(keys, name, age))
+                        .toList();
+                background.repeat("purge idempotency keys", Purge.TICK, () -> purges.forEach(Purge::runIfDue));
+            }));
             return opened;
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;

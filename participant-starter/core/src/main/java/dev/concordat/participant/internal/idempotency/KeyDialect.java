@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import org.jspecify.annotations.Nullable;
 
@@ -8,18 +9,21 @@ enum KeyDialect {
     // A claim needs no flush: if it is lost, its transaction cannot store a result and aborts.
     POSTGRESQL(
             FeatureTables.POSTGRESQL,
+            PurgeSql.POSTGRESQL,
             "now() - %s * interval '1 millisecond'",
             " where pg_catalog.set_config('synchronous_commit', 'off', true) is not null on conflict do nothing",
             " on conflict do nothing",
             " and (current_setting('synchronous_commit') <> 'off' or pg_catalog.set_config('synchronous_commit', 'on', true) is not null)"),
     MYSQL(
             FeatureTables.MYSQL,
+            PurgeSql.MYSQL,
             "utc_timestamp(6) - interval (%s * 1000) microsecond",
             "",
             " on duplicate key update id = id",
             "");
 
     final FeatureTables tables;
+    final PurgeSql purge;
 
     /** The end of the statement that inserts a claim. */
     final String claimClause;
@@ -33,8 +37,14 @@ enum KeyDialect {
     private final String millisAgo;
 
     KeyDialect(
-            FeatureTables tables, String millisAgo, String claimClause, String ifAbsentClause, String durableClause) {
+            FeatureTables tables,
+            PurgeSql purge,
+            String millisAgo,
+            String claimClause,
+            String ifAbsentClause,
+            String durableClause) {
         this.tables = tables;
+        this.purge = purge;
         this.millisAgo = millisAgo;
         this.claimClause = claimClause;
         this.ifAbsentClause = ifAbsentClause;

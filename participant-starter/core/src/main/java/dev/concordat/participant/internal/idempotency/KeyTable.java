@@ -1,10 +1,11 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,6 @@ import org.springframework.transaction.TransactionSystemException;
  */
 final class KeyTable {
 
-    private static final int PURGE_BATCH = 500;
     private static final String LOCK_NOT_AVAILABLE = "55P03";
     private static final String QUERY_CANCELED = "57014";
     private static final int LOCK_WAIT_TIMEOUT = 1205;
@@ -197,33 +197,14 @@ final class KeyTable {
                 == 1;
     }
 
-    /** Deletes the rows that are older than the retention, except those of running or prepared transactions. */
-    void purge(Duration retention) {
-        boolean more = true;
-        while (more && !Thread.currentThread().isInterrupted()) {
-            more = transactions.independently(jdbc -> purgeBatch(jdbc, retention)) > 0;
-        }
-    }
-
-    /** Locks by primary key only, as calls do, so that it cannot deadlock with them on the index. */
-    private int purgeBatch(JdbcTemplate jdbc, Duration retention) {
-        String expired = dialect.olderThan(Long.toString(retention.toMillis())) + " and (not ("
-                + PendingResults.IS_PENDING + ") or result is null and " + dialect.olderThan("timeout_ms") + ")";
-        Object[] ids = jdbc.queryForList(
-                        "select id from " + table + " where participant = ? and " + expired
-                                + " order by created_at limit " + PURGE_BATCH,
-                        String.class,
-                        participant)
-                .toArray();
-        if (ids.length == 0) {
-            return 0;
-        }
-        List<Object[]> locked = jdbc.query(
-                "select id from " + table + " where id in (?" + ", ?".repeat(ids.length - 1) + ") and " + expired
-                        + " for update skip locked",
-                (row, number) -> new Object[] {row.getString(1)},
-                ids);
-        return jdbc.batchUpdate("delete from " + table + " where id = ?", locked).length;
+    /** Creates the purge for the rows of this participant, or of a former name. */
+    Purge<?> purge(ParticipantName name, String source, Duration retention) {
+        return new Purge<>(
+                "concordat_idempotency",
+                source,
+                new KeyPurge(transactions, dialect, table, name, retention),
+                retention,
+                System::nanoTime);
     }
 
     private String id(KeyedCall call) {

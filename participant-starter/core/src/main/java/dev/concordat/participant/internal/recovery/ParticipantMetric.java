@@ -22,6 +22,24 @@ public enum ParticipantMetric implements MeterDocumentation {
             "concordat.prepared.oldest.age",
             "Age of the oldest prepared branch in this service's database; 0 if there is none",
             "seconds"),
+    PURGE_OLDEST(
+            "concordat.purge.oldest.age",
+            "Age of this service's oldest row that the purge has read; 0 if there is none, NaN if the table is not purged",
+            "seconds") {
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "table"};
+        }
+    },
+    PURGE_OVERDUE(
+            "concordat.purge.overdue",
+            "Rows of this service that the purge has found more than a day past their retention",
+            null) {
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "table"};
+        }
+    },
     TCC_OPEN("concordat.tcc.open", "TCC branches of this service that are neither confirmed nor cancelled", null),
     TCC_FAILING("concordat.tcc.failing", "Open TCC branches of this service whose confirm or cancel has failed", null),
     TCC_FAILURES("concordat.tcc.handler.failures", "Failed attempts to confirm or cancel a TCC branch", null) {

@@ -3,9 +3,8 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.spi.Enlistment;
-import dev.concordat.protocol.TransactionId;
-import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -73,14 +72,8 @@ final class MySqlTccStore extends TccStore {
     }
 
     @Override
-    int purge(TransactionId before, int limit) {
-        List<Object[]> keys = jdbc.query(
-                findPurgeableSql(limit),
-                (row, number) -> new Object[] {row.getString(1), row.getString(2), row.getString(3)},
-                participant(),
-                before.value());
-        jdbc.batchUpdate("delete from " + table + " where " + KEY + " and not " + OPEN, keys);
-        return keys.size();
+    PurgeSql purgeSql() {
+        return PurgeSql.MYSQL;
     }
 
     @Override

@@ -5,8 +5,8 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.spi.Enlistment;
-import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -99,12 +99,8 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    int purge(TransactionId before, int limit) {
-        return jdbc.update(
-                "delete from " + table + " where (transaction_id, branch, participant) in (" + findPurgeableSql(limit)
-                        + ")",
-                participant(),
-                before.value());
+    PurgeSql purgeSql() {
+        return PurgeSql.POSTGRESQL;
     }
 
     @Override

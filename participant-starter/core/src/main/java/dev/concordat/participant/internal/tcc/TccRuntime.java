@@ -3,16 +3,20 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
-import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,11 +32,9 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Runs the tries of TCC methods, and registers one resource for each transaction manager that they use. Thread-safe. */
-public final class TccRuntime implements SmartInitializingSingleton, DisposableBean {
+public final class TccRuntime implements SmartInitializingSingleton, DisposableBean, PurgeSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(TccRuntime.class);
-    private static final Duration PURGE_INTERVAL = Duration.ofSeconds(30);
-    private static final int PURGE_BATCH = 500;
 
     private final TccMethods methods;
     private final TccManagers managers;
@@ -42,6 +44,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final TccResources resources;
     private final Supplier<ContextlessWork> contextless;
     private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
+    private final Map<TccPurge, Purge<?>> purges = new ConcurrentHashMap<>();
     private volatile @Nullable BackgroundWork purge;
 
     /**
@@ -49,6 +52,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
      *
      * @param laneSize the number of threads in a lane of phase two
      * @param retention the age from which closed records may be purged; null to keep them
+     * @param purged the participants whose records are purged
      */
     public record ParticipantComponents(
             Enlister enlister,
@@ -58,7 +62,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             LockGuards guards,
             ResolvedBranches resolved,
             int laneSize,
-            @Nullable Duration retention) {}
+            @Nullable Duration retention,
+            List<ParticipantName> purged) {}
 
     /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
     @FunctionalInterface
@@ -137,7 +142,9 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         if (retention != null) {
             BackgroundWork work = new BackgroundWork(1);
             purge = work;
-            work.repeat("purge closed TCC records", PURGE_INTERVAL, () -> purge(retention));
+            work.repeat("purge closed TCC records", Purge.TICK, () -> tables().forEach(
+                            table -> purges.computeIfAbsent(table, added -> newPurge(added, retention))
+                                    .runIfDue()));
         }
     }
 
@@ -151,19 +158,25 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         }
     }
 
-    /** Deletes closed records once their fence rows are purged, which happens only after the coordinators have forgotten them. */
+    /** Runs a whole pass of the purge immediately, for tests. */
     public void purge(Duration retention) {
-        TransactionId before = TransactionId.of(
-                Math.max(0, System.currentTimeMillis() - retention.toMillis()), new byte[TransactionId.RANDOM_BYTES]);
-        for (TccResource resource : resources.all()) {
-            TccDatabase database = resource.database();
-            // A database that no method uses may be read-only, such as a replica.
-            boolean more = database.isUsed() && database.isSupported();
-            while (more && !Thread.currentThread().isInterrupted()) {
-                more = database.inStoreTransaction(status -> database.store().purge(before, PURGE_BATCH))
-                        == PURGE_BATCH;
-            }
-        }
+        tables().forEach(table -> newPurge(table, retention).finishPass());
+    }
+
+    private List<TccPurge> tables() {
+        List<ParticipantName> names = Objects.requireNonNull(components.get()).purged();
+        return resources.all().stream()
+                .flatMap(resource -> names.stream().map(name -> new TccPurge(resource.database(), name)))
+                .toList();
+    }
+
+    private static Purge<?> newPurge(TccPurge table, Duration retention) {
+        return new Purge<>("concordat_tcc", "that of the TCC methods", table, retention, System::nanoTime);
+    }
+
+    @Override
+    public List<Purge<?>> purges() {
+        return List.copyOf(purges.values());
     }
 
     void onFailure(FailureListener listener) {

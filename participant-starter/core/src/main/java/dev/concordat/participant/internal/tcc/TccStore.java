@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.StepIds;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
@@ -126,8 +127,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
         return Set.of();
     }
 
-    /** Deletes up to {@code limit} closed records of older transactions whose fence rows have been purged; returns how many. */
-    abstract int purge(TransactionId before, int limit);
+    abstract PurgeSql purgeSql();
 
     /** Whether the driver knows, without a round trip, that no statement of the current transaction has failed. */
     abstract boolean isKnownIntact();
@@ -269,15 +269,6 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** The query for the fence's tombstone of a request; its parameters are a key's. */
     final String findTombstoneSql() {
         return "select 1 from " + fence + " where " + KEY + " and kind = 'tombstone'";
-    }
-
-    /** The query for the keys that {@link #purge} deletes; its parameters are the participant and the bound. */
-    final String findPurgeableSql(int limit) {
-        return "select transaction_id, branch, participant from " + table
-                + " t where participant = ? and transaction_id < ?"
-                + " and not " + OPEN + " and not exists (select 1 from " + fence
-                + " f where f.transaction_id = t.transaction_id"
-                + " and f.branch = t.branch and f.participant = t.participant) order by transaction_id limit " + limit;
     }
 
     static Call mapCall(ResultSet row, int number) throws SQLException {

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -95,16 +96,14 @@ record OutboxTable(OutboxDialect dialect, String name, String owner) {
                         });
     }
 
-    /** Deletes rows. InnoDB may scan the table for a list of ids, and would then wait for the rows of prepared branches. */
+    /** Deletes rows in one statement. */
     void delete(JdbcTemplate jdbc, List<Long> ids) {
+        // Literals, so that no plan from a smaller table is reused.
+        String list = ids.stream().map(String::valueOf).collect(Collectors.joining(","));
         if (dialect == OutboxDialect.POSTGRESQL) {
-            // A literal, so that no plan from a smaller table is reused.
-            jdbc.update("delete from " + name + " where id = any ('"
-                    + ids.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}")) + "'::bigint[])");
-        } else {
-            jdbc.batchUpdate(
-                    "delete from " + name + " where id = ?",
-                    ids.stream().map(id -> new Object[] {id}).toList());
+            jdbc.update("delete from " + name + " where id = any ('{" + list + "}'::bigint[])");
+        } else if (!ids.isEmpty()) {
+            jdbc.update(PurgeSql.MYSQL.deleteByKey(name) + " where id in (" + list + ")");
         }
     }
 

@@ -4,22 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresTestSupport;
+import dev.concordat.participant.internal.jdbc.purge.MeteredDatabase;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -53,11 +61,8 @@ class FencePurgeIT {
     @Test
     void deletesInBatchesAndGetsPastRowsThatMustBeKept() {
         insert(1, 1_200, "work", "8 days");
-        FencePurge purge = purge(WEEK, inquiry -> Long.parseLong(inquiry.transaction()) > 600);
+        Purge<?> purge = purge(WEEK, inquiry -> Long.parseLong(inquiry.transaction()) > 600);
 
-        assertThat(purge.step()).isLessThan(purge.interval());
-        assertThat(purge.step()).isLessThan(purge.interval());
-        assertThat(count()).isEqualTo(800);
         assertThat(purge.step()).isEqualTo(purge.interval());
 
         assertThat(batches).containsExactly(500, 500, 200);
@@ -65,10 +70,46 @@ class FencePurgeIT {
         assertThat(ids()).allMatch(id -> id <= 600);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void batchesStayCheapBehindTheRowsOfAnotherParticipant(MeteredDatabase.Product product) throws SQLException {
+        try (MeteredDatabase metered = new MeteredDatabase(product)) {
+            metered.insertFenceRows("bank", 10, 0, 1);
+            metered.insertFenceRows("shop", 9, 1, 30_000);
+            metered.insertFenceRows("bank", 8, 40_000, 2_500);
+            Purge<?> purge =
+                    purge(metered.dataSource, "bank", WEEK, inquiry -> Long.parseLong(inquiry.transaction()) > 0);
+
+            assertThat(metered.runPass(purge)).isGreaterThan(30_000);
+            metered.insertFenceRows("bank", 8, 50_000, 100);
+            assertThat(metered.runPass(purge)).as("rows read by the next pass").isLessThan(10_000);
+
+            assertThat(metered.count("concordat_fence", "bank")).isOne();
+            assertThat(metered.count("concordat_fence", "shop")).isEqualTo(30_000);
+        }
+    }
+
+    @Test
+    void purgesTheRowsOfAFormerNameOnceTheyAreForgotten() {
+        insert(1, 3, "work", "8 days");
+        jdbc.execute("update concordat_fence set participant = 'old-bank' where transaction_id::int < 3");
+
+        purge(
+                        connection,
+                        "old-bank",
+                        WEEK,
+                        inquiry -> "bank".equals(inquiry.participant())
+                                && inquiry.transaction().endsWith("1"))
+                .step();
+
+        assertThat(ids()).containsExactly(2, 3);
+    }
+
     @Test
     void returnsToAKeptRowInTheNextScan() {
         insert(1, 1, "work", "8 days");
-        FencePurge purge = purge(WEEK, inquiry -> batches.size() > 1);
+        Purge<?> purge = purge(WEEK, inquiry -> batches.size() > 1);
 
         purge.step();
         assertThat(count()).isOne();
@@ -103,7 +144,12 @@ class FencePurgeIT {
     @Test
     void deletesNothingWithoutAResponseAndWarnsOnce(CapturedOutput output) {
         insert(1, 1, "work", "8 days");
-        FencePurge purge = new FencePurge("unreachable", connection, OWNER, WEEK, inquiries -> Optional.empty());
+        Purge<?> purge = new Purge<>(
+                "concordat_fence",
+                "unreachable",
+                new FencePurge(connection, OWNER, OWNER.participant(), WEEK, inquiries -> Optional.empty()),
+                WEEK,
+                System::nanoTime);
 
         purge.step();
         purge.step();
@@ -128,7 +174,7 @@ class FencePurgeIT {
     void aRoleWithoutDeleteGetsTheGrantThatMakesThePurgeWork(CapturedOutput output) {
         insert(1, 1, "work", "8 days");
         jdbc.execute("revoke delete on concordat_fence from current_user");
-        FencePurge purge = purge(WEEK, inquiry -> true);
+        Purge<?> purge = purge(WEEK, inquiry -> true);
         String grant = "GRANT DELETE ON \"public\".concordat_fence TO " + database.user();
 
         purge.step();
@@ -141,8 +187,13 @@ class FencePurgeIT {
         assertThat(count()).isZero();
     }
 
-    private FencePurge purge(Duration retention, Predicate<Inquiry> forgotten) {
-        return new FencePurge("dataSource", connection, OWNER, retention, inquiries -> {
+    private Purge<?> purge(Duration retention, Predicate<Inquiry> forgotten) {
+        return purge(connection, "bank", retention, forgotten);
+    }
+
+    /** Time passes only while the purge reads its clock, so that no second pass from the start becomes due. */
+    private Purge<?> purge(DataSource source, String participant, Duration retention, Predicate<Inquiry> forgotten) {
+        FencePurge table = new FencePurge(source, OWNER, new ParticipantName(participant), retention, inquiries -> {
             batches.add(inquiries.size());
             return Optional.of(new OutcomesResponse(inquiries.stream()
                     .map(inquiry -> new BranchOutcome(
@@ -152,9 +203,10 @@ class FencePurgeIT {
                             forgotten.test(inquiry) ? OWNER.cluster() : null))
                     .toList()));
         });
+        return new Purge<>("concordat_fence", "dataSource", table, retention, new AtomicLong()::incrementAndGet);
     }
 
-    /** All with the same {@code created_at}, so that a batch ends among equal timestamps. */
+    /** All with the same {@code created_at}, which the purge must not depend on. */
     private void insert(int first, int last, String kind, String age) {
         jdbc.update(
                 "insert into concordat_fence select lpad(n::text, 26, '0'), '1', 'bank', ?, 'concordat',"

@@ -9,10 +9,13 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
@@ -22,13 +25,12 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,8 +155,7 @@ class XaPhaseTwoIT {
     }
 
     @Test
-    void purgePagesThroughOldRowsAndPassesAPreparedOne() {
-        FenceStore fence = new MySqlDialect().fence(fixture.phaseTwo);
+    void purgeDeletesOldRowsWithoutWaitingForAPreparedOne() {
         List<BranchKey> old = List.of(newKey("1"), newKey("2"), newKey("3"));
         old.forEach(aborted -> fixture.send(Order.ABORT, aborted));
         fixture.plain.update("update concordat_fence set created_at = utc_timestamp(6) - interval 8 day");
@@ -162,21 +163,18 @@ class XaPhaseTwoIT {
         fixture.prepare("a");
         Duration week = Duration.ofDays(7);
 
-        List<FenceStore.ExpiredRow> first = fence.findExpired(XaFixture.OWNER, week, null, 2);
+        FencePurge table = new FencePurge(
+                fixture.phaseTwo,
+                XaFixture.OWNER,
+                XaFixture.OWNER.participant(),
+                week,
+                inquiries -> Optional.of(new OutcomesResponse(inquiries.stream()
+                        .map(inquiry -> new BranchOutcome(
+                                inquiry.transaction(), inquiry.branch(), "abort", XaFixture.OWNER.cluster()))
+                        .toList())));
 
-        assertThat(first).hasSize(2).allSatisfy(row -> {
-            assertThat(row.age()).isBetween(Duration.ofDays(8), Duration.ofDays(9));
-            assertThat(row.now())
-                    .isBetween(Instant.now().minusSeconds(600), Instant.now().plusSeconds(600));
-        });
-        assertThat(fence.findExpired(XaFixture.OWNER, week, first.get(1).position(), 2))
-                .hasSize(1);
-        assertThat(fence.missingDeleteGrant()).isEmpty();
-        assertThat(fence.delete(
-                        XaFixture.OWNER,
-                        week,
-                        Stream.concat(old.stream(), Stream.of(key)).toList()))
-                .isEqualTo(3);
+        new Purge<>("concordat_fence", "dataSource", table, week, System::nanoTime).finishPass();
+
         assertThat(fixture.plain.queryForList("select transaction_id from concordat_fence", String.class))
                 .containsExactly(key.transaction().value());
     }

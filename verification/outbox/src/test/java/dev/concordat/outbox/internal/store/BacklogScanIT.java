@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
@@ -44,6 +45,34 @@ class BacklogScanIT {
                 jdbc -> sum(jdbc, "show session status like 'Handler_read%'"));
     }
 
+    /** Connector/J sends a JDBC batch row by row. */
+    @Test
+    void mariaDbDeletesABatchInOneStatementWithoutWaitingForOtherRows() throws SQLException {
+        Database database = MySqlDriver.MYSQL.of(MySqlServer.shared().createDatabase());
+        try (Connection connection = database.connect();
+                Connection branch = database.connect()) {
+            OutboxTable table = OutboxTable.locate(connection, "shop", true);
+            JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+            OutboxTable.insert(connection, table.name(), table.owner(), messages(BATCH), null, Duration.ZERO);
+            branch.setAutoCommit(false);
+            OutboxTable.insert(branch, table.name(), table.owner(), messages(1), null, Duration.ZERO);
+            List<Long> ids = jdbc.query("select id from " + table.name(), (row, number) -> row.getLong(1));
+            long before = sum(jdbc, "show session status like 'Questions'");
+
+            table.delete(jdbc, ids);
+
+            assertThat(sum(jdbc, "show session status like 'Questions'") - before)
+                    .isLessThan(5);
+            assertThat(jdbc.queryForList("select id from " + table.name())).isEmpty();
+        }
+    }
+
+    private static List<Message> messages(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new Message("m" + i, "kafka", "orders", null, i % 2, "{}", new byte[200]))
+                .toList();
+    }
+
     private static void assertReadsOnlyTheBatch(
             Database database, String analyze, ToLongFunction<JdbcTemplate> rowsRead) throws SQLException {
         try (Connection connection = database.connect()) {
@@ -57,10 +86,7 @@ class BacklogScanIT {
                         .isEmpty();
             }
             connection.setAutoCommit(false);
-            List<Message> backlog = IntStream.range(0, BACKLOG)
-                    .mapToObj(i -> new Message("m" + i, "kafka", "orders", null, i % 2, "{}", new byte[200]))
-                    .toList();
-            OutboxTable.insert(connection, table.name(), table.owner(), backlog, null, Duration.ZERO);
+            OutboxTable.insert(connection, table.name(), table.owner(), messages(BACKLOG), null, Duration.ZERO);
             connection.commit();
 
             long before = rowsRead.applyAsLong(jdbc);

@@ -3,13 +3,14 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import dev.concordat.participant.internal.jdbc.purge.Purge;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -18,39 +19,31 @@ import org.springframework.context.SmartLifecycle;
  * Purges the fence tables and checks the slot capacity, on a thread of its own so that neither delays recovery. Databases
  * that are reached after the start are picked up as they appear.
  */
-public final class DatabaseMaintenance implements SmartLifecycle {
-
-    private static final Duration TICK = Duration.ofMillis(100);
+public final class DatabaseMaintenance implements SmartLifecycle, PurgeSource {
 
     /** Delays the first purge so that it does not compete with recovery and the first requests. */
     private static final Duration FIRST_PURGE = Duration.ofSeconds(3);
 
     private final DataSourceRegistry dataSources;
     private final SlotCapacity capacity;
-    private final @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges;
+    private final @Nullable BiFunction<ParticipatingDatabase, Cluster, List<Purge<?>>> factory;
+    private final Map<PurgeTarget, List<Purge<?>>> purges = new ConcurrentHashMap<>();
     private final Clusters clusters;
     private @Nullable BackgroundWork work;
 
     /** The rows of one cluster in one database. */
     private record PurgeTarget(ParticipatingDatabase database, Cluster cluster) {}
 
-    private record Scheduled(FencePurge purge, long dueNanos) {
-
-        static Scheduled after(Duration pause, FencePurge purge) {
-            return new Scheduled(purge, System.nanoTime() + pause.toNanos());
-        }
-    }
-
-    /** {@code purges} is null if purging is switched off. */
+    /** {@code factory} is null if purging is switched off. */
     public DatabaseMaintenance(
             DataSourceRegistry dataSources,
             SlotCapacity capacity,
             Clusters clusters,
-            @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges) {
+            @Nullable BiFunction<ParticipatingDatabase, Cluster, List<Purge<?>>> factory) {
         this.clusters = clusters;
         this.dataSources = dataSources;
         this.capacity = capacity;
-        this.purges = purges;
+        this.factory = factory;
     }
 
     @Override
@@ -59,9 +52,8 @@ public final class DatabaseMaintenance implements SmartLifecycle {
             checkCapacity();
             work = new BackgroundWork(1);
             work.repeat("check max_prepared_transactions", Duration.ofSeconds(5), this::checkCapacity);
-            if (purges != null) {
-                Map<PurgeTarget, Scheduled> schedule = new HashMap<>();
-                work.repeat("purge the fence tables", TICK, () -> purge(schedule, purges));
+            if (factory != null) {
+                work.repeat("purge the fence tables", Purge.TICK, () -> purge(factory));
             }
         }
     }
@@ -70,8 +62,7 @@ public final class DatabaseMaintenance implements SmartLifecycle {
         capacity.check(dataSources.entries());
     }
 
-    private void purge(
-            Map<PurgeTarget, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> factory) {
+    private void purge(BiFunction<ParticipatingDatabase, Cluster, List<Purge<?>>> create) {
         List<ParticipatingDatabase> databases = dataSources.entries().stream()
                 .map(DatabaseEntry::database)
                 .filter(database -> database.metadata()
@@ -83,16 +74,21 @@ public final class DatabaseMaintenance implements SmartLifecycle {
                         .filter(Cluster::isConfirmed)
                         .map(cluster -> new PurgeTarget(database, cluster)))
                 .toList();
-        schedule.keySet().retainAll(targets);
+        purges.keySet().retainAll(targets);
         for (PurgeTarget target : targets) {
-            Scheduled next = schedule.get(target);
-            if (next == null) {
-                FencePurge purge = factory.apply(target.database(), target.cluster());
-                schedule.put(target, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
-            } else if (System.nanoTime() - next.dueNanos() >= 0) {
-                schedule.put(target, Scheduled.after(next.purge().step(), next.purge()));
-            }
+            purges.computeIfAbsent(target, added -> delayed(create.apply(added.database(), added.cluster())))
+                    .forEach(Purge::runIfDue);
         }
+    }
+
+    private static List<Purge<?>> delayed(List<Purge<?>> created) {
+        created.forEach(purge -> purge.postpone(Collections.min(List.of(FIRST_PURGE, purge.interval()))));
+        return created;
+    }
+
+    @Override
+    public List<Purge<?>> purges() {
+        return purges.values().stream().flatMap(List::stream).toList();
     }
 
     @Override
@@ -100,6 +96,7 @@ public final class DatabaseMaintenance implements SmartLifecycle {
         if (work != null) {
             work.close();
             work = null;
+            purges.clear();
         }
     }
 

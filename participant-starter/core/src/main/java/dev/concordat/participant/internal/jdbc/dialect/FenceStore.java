@@ -2,25 +2,13 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The operations on one database's fence table that differ between products. Thread-safe. */
 public interface FenceStore {
-
-    /** A cursor position in the order in which old rows are read. {@code created} is in the product's own format. */
-    record Position(String created, String transaction, String branch) {}
-
-    /**
-     * A row that is older than the retention.
-     *
-     * @param now the database's time
-     */
-    record ExpiredRow(Position position, String kind, Duration age, Instant now) {}
 
     /**
      * Returns the table, qualified by its schema.
@@ -46,9 +34,5 @@ public interface FenceStore {
     /** Returns the statement that lets this role delete rows; empty if it already may. */
     Optional<String> missingDeleteGrant();
 
-    /** Returns the owner's next rows past the retention, oldest first; from the beginning if {@code after} is null. */
-    List<ExpiredRow> findExpired(Gid.Owner owner, Duration retention, @Nullable Position after, int limit);
-
-    /** Checks the age again: another instance may have purged a row, and a new tombstone may have taken its key. */
-    int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys);
+    PurgeSql purgeSql();
 }

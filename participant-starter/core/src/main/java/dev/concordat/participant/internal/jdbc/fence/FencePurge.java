@@ -7,139 +7,138 @@ import dev.concordat.participant.internal.branch.PurgeRule;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.Position;
+import dev.concordat.participant.internal.jdbc.purge.BranchRows;
+import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
+import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
+import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * Purges the fence table of one database, one batch at a time, as {@link PurgeRule} allows. It scans the rows past the
- * retention from the oldest on and then starts over, so rows that must be kept do not block later ones. Any number of
- * instances may purge the same table. Not thread-safe.
- */
-public final class FencePurge {
+/** The fence rows of one participant and cluster, which are deleted as {@link PurgeRule} allows. Not thread-safe. */
+public final class FencePurge implements PurgedTable<Branch> {
 
     private static final Logger LOG = LoggerFactory.getLogger(FencePurge.class);
-
-    private static final int BATCH_SIZE = 500;
 
     /** The coordinators' default {@code max-lifetime}, and so the longest timeout of a transaction by default. */
     private static final Duration LATE_WORK_WINDOW = Duration.ofHours(1);
 
-    private static final Duration BATCH_PAUSE = Duration.ofMillis(100);
-    private static final Duration RETAINED_BATCH_PAUSE = Duration.ofSeconds(1);
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
-
-    private final DialectPart<FenceStore> table;
-    private final Gid.Owner owner;
+    private final DataSource phaseTwo;
+    private final TransactionTemplate transactions;
+    private final DialectPart<FenceStore> store;
+    private final ParticipantName participant;
     private final PurgeRule rule;
     private final Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators;
-    private final String source;
-    private @Nullable Position position;
     private boolean mayDelete;
+    private boolean grantLogged;
     private boolean retainedLogged;
-    private @Nullable String reportedProblem;
 
     /**
-     * Creates the purge without touching the database.
+     * Creates it without touching the database.
      *
-     * @param source name of the DataSource bean, for the log
      * @param phaseTwo connections in auto-commit mode that are never bound to a branch
+     * @param owner the cluster, and the participant that sends the inquiries
+     * @param participant the name in the rows: the owner's, or a former one
      * @param coordinators sends inquiries; returns empty if there is no usable response
      */
     public FencePurge(
-            String source,
             DataSource phaseTwo,
             Gid.Owner owner,
+            ParticipantName participant,
             Duration retention,
             Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators) {
-        this.source = source;
-        this.table = new DialectPart<>(phaseTwo, Dialect::fence);
-        this.owner = owner;
+        this.phaseTwo = phaseTwo;
+        this.transactions = new TransactionTemplate(new DataSourceTransactionManager(phaseTwo));
+        this.store = new DialectPart<>(phaseTwo, Dialect::fence);
+        this.participant = participant;
         this.rule = new PurgeRule(owner, retention, LATE_WORK_WINDOW);
         this.coordinators = coordinators;
     }
 
-    /** The pause between two scans: shorter for a short retention. */
-    public Duration interval() {
-        return Collections.min(List.of(MAX_PAUSE, Collections.max(List.of(RETAINED_BATCH_PAUSE, rule.retention()))));
+    private BranchRows rows() {
+        return new BranchRows(
+                phaseTwo, store.get().purgeSql(), store.get().table().name(), participant);
     }
 
-    /** Processes one batch and returns how long to wait before the next. A lasting problem is logged once. */
-    public Duration step() {
-        try {
-            return mayDelete || checkPrivilege() ? purgeBatch() : interval();
-        } catch (RuntimeException e) {
-            mayDelete = false;
-            return postpone(e.toString());
+    @Override
+    public List<Row<Branch>> read(Cursor from, int limit) {
+        if (!mayDelete) {
+            checkPrivilege();
         }
+        BranchRows table = rows();
+        return Objects.requireNonNull(transactions.execute(
+                status -> table.read(from, limit, ageMillis(), "case when " + isOfCluster() + " then kind end")));
     }
 
-    private boolean checkPrivilege() {
-        Optional<String> grant = table.get().missingDeleteGrant();
-        grant.ifPresent(sql -> postpone("this role may not delete rows, so the table grows without limit. Run " + sql
-                + ", or set concordat.participant.fence-retention=off"));
+    /** Without the privilege the rows are still read, so that the metrics show them. */
+    private void checkPrivilege() {
+        Optional<String> grant = store.get().missingDeleteGrant();
         mayDelete = grant.isEmpty();
-        return mayDelete;
+        if (grant.isPresent() && !grantLogged) {
+            grantLogged = true;
+            LOG.warn(
+                    "Could not purge the fence table: this role may not delete rows, so the table grows without limit."
+                            + " Run {}, or set concordat.participant.fence-retention=off",
+                    grant.get());
+        }
     }
 
-    private Duration purgeBatch() {
-        List<ExpiredRow> entries = table.get().findExpired(owner, rule.retention(), position, BATCH_SIZE);
-        List<PurgeRule.Row> rows =
-                entries.stream().map(FencePurge::row).filter(Objects::nonNull).toList();
-        List<Inquiry> inquiries = rule.inquiries(rows);
-        List<BranchKey> purgeable = List.of();
-        if (!inquiries.isEmpty()) {
-            Optional<OutcomesResponse> response = coordinators.apply(inquiries);
-            if (response.isEmpty()) {
-                return postpone("no coordinator responded");
+    @Override
+    public Set<Branch> delete(List<Branch> expired) {
+        Map<BranchKey, Branch> keys = new LinkedHashMap<>();
+        List<PurgeRule.Row> rows = new ArrayList<>();
+        // An invalid id would make the coordinator reject the inquiries of the whole batch.
+        for (Branch key : expired.stream().filter(key -> !key.invalid()).toList()) {
+            try {
+                BranchKey branch =
+                        new BranchKey(TransactionId.parse(key.transaction()), new BranchId(key.branch()), null);
+                keys.put(branch, key);
+                rows.add(new PurgeRule.Row(
+                        branch, key.detail().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE, key.age()));
+            } catch (IllegalArgumentException malformed) {
+                LOG.debug("A malformed fence row is not purged, key={}", key, malformed);
             }
-            purgeable = rule.purgeable(rows, response.get().outcomes());
-            delete(purgeable);
-            logRetained(inquiries.size() - purgeable.size());
         }
-        reportedProblem = null;
-        if (entries.size() < BATCH_SIZE) {
-            position = null;
-            return interval();
+        List<Inquiry> inquiries = rule.inquiries(rows);
+        if (inquiries.isEmpty() || !mayDelete) {
+            return Set.of();
         }
-        position = entries.get(BATCH_SIZE - 1).position();
-        return purgeable.isEmpty() ? RETAINED_BATCH_PAUSE : BATCH_PAUSE;
+        OutcomesResponse response =
+                coordinators.apply(inquiries).orElseThrow(() -> new IllegalStateException("no coordinator responded"));
+        List<Branch> forgotten = rule.purgeable(rows, response.outcomes()).stream()
+                .map(branch -> Objects.requireNonNull(keys.get(branch)))
+                .toList();
+        // Checks the age again: another instance may have purged a row, and a new tombstone may have taken its key.
+        String condition = isOfCluster() + " and " + ageMillis() + " >= "
+                + rule.retention().toMillis();
+        BranchRows table = rows();
+        transactions.executeWithoutResult(status -> table.delete(forgotten, condition));
+        logRetained(inquiries.size() - forgotten.size());
+        return Set.copyOf(forgotten);
     }
 
-    /** Returns null for a malformed or future id, which would make the coordinator reject the inquiries of the whole batch. */
-    private static PurgeRule.@Nullable Row row(ExpiredRow expired) {
-        Position rowPosition = expired.position();
-        try {
-            BranchKey key = new BranchKey(
-                    TransactionId.parse(rowPosition.transaction()), new BranchId(rowPosition.branch()), null);
-            FenceKind kind = expired.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
-            return key.transaction().createdAt().isAfter(expired.now())
-                    ? null
-                    : new PurgeRule.Row(key, kind, expired.age());
-        } catch (IllegalArgumentException malformed) {
-            LOG.debug("A malformed fence row is not purged, position={}", rowPosition, malformed);
-            return null;
-        }
+    /** A cluster id contains neither quotes nor backslashes. */
+    private String isOfCluster() {
+        return "coordinator = '" + rule.owner().cluster() + "'";
     }
 
-    private void delete(List<BranchKey> keys) {
-        if (!keys.isEmpty()) {
-            int deleted = table.get().delete(owner, rule.retention(), keys);
-            LOG.debug("Purged fence rows, dataSource={}, rows={}", source, deleted);
-        }
+    private String ageMillis() {
+        return store.get().purgeSql().ageMillis("created_at");
     }
 
     private void logRetained(int rows) {
@@ -147,17 +146,9 @@ public final class FencePurge {
             retainedLogged = true;
             LOG.info(
                     "Fence rows past the retention are kept until the coordinators report their transactions as"
-                            + " forgotten, which older coordinators never do, dataSource={}, rows={}",
-                    source,
+                            + " forgotten, which older coordinators never do, table={}, rows={}",
+                    store.get().table().name(),
                     rows);
         }
-    }
-
-    private Duration postpone(String problem) {
-        if (!problem.equals(reportedProblem)) {
-            reportedProblem = problem;
-            LOG.warn("Could not purge the fence table and will retry, dataSource={}, problem={}", source, problem);
-        }
-        return interval();
     }
 }

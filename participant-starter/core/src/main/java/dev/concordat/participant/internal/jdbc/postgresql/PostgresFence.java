@@ -4,17 +4,14 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
-import dev.concordat.participant.internal.jdbc.dialect.FenceStore.ExpiredRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -22,9 +19,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class PostgresFence implements FenceStore {
 
     private static final int PURGE_TIMEOUT_SECONDS = 10;
-    private static final Position START = new Position("-infinity", "", "");
-    private static final String EXPIRED_CONDITION =
-            "participant = ? and coordinator = ? and created_at <= now() - ? * interval '1 millisecond'";
 
     private final JdbcTemplate jdbc;
     private final JdbcTemplate purge;
@@ -90,47 +84,7 @@ final class PostgresFence implements FenceStore {
     }
 
     @Override
-    public List<ExpiredRow> findExpired(Gid.Owner owner, Duration retention, @Nullable Position after, int limit) {
-        Position position = after == null ? START : after;
-        String sql = """
-                select transaction_id, branch, kind, created_at::text as created, now() as now,
-                       extract(epoch from now() - created_at) * 1000 as age
-                  from %s where %s
-                   and created_at >= ?::timestamptz
-                   and (created_at, transaction_id, branch) > (?::timestamptz, ?::bpchar, ?::varchar)
-                 order by created_at, transaction_id, branch limit ?""".formatted(fence.get().name(), EXPIRED_CONDITION);
-        return purge.query(
-                sql,
-                (row, number) -> read(row),
-                owner.participant().value(),
-                owner.cluster(),
-                retention.toMillis(),
-                position.created(),
-                position.created(),
-                position.transaction(),
-                position.branch(),
-                limit);
-    }
-
-    @Override
-    public int delete(Gid.Owner owner, Duration retention, List<BranchKey> keys) {
-        String sql = """
-                delete from %s using unnest(?::bpchar[], ?::varchar[]) as purged (id, name)
-                 where transaction_id = purged.id and branch = purged.name and %s""".formatted(fence.get().name(), EXPIRED_CONDITION);
-        return purge.update(
-                sql,
-                keys.stream().map(key -> key.transaction().value()).toArray(String[]::new),
-                keys.stream().map(key -> key.branch().value()).toArray(String[]::new),
-                owner.participant().value(),
-                owner.cluster(),
-                retention.toMillis());
-    }
-
-    private static ExpiredRow read(ResultSet row) throws SQLException {
-        return new ExpiredRow(
-                new Position(row.getString("created"), row.getString("transaction_id"), row.getString("branch")),
-                row.getString("kind"),
-                Duration.ofMillis(row.getLong("age")),
-                row.getTimestamp("now").toInstant());
+    public PurgeSql purgeSql() {
+        return PurgeSql.POSTGRESQL;
     }
 }
