@@ -52,8 +52,6 @@ spec:
           envFrom:
             - configMapRef:
                 name: concordat-settings
-            - secretRef:
-                name: concordat-participant-token
           env:
             - name: CONCORDAT_NODEID
               valueFrom:
@@ -66,9 +64,11 @@ spec:
             # The network policy allows only the coordinator nodes to reach the Raft port.
             - name: CONCORDAT_RAFT_TRUSTEDNETWORK
               value: "true"
-            # The file is reloaded when it changes.
+            # These files are reloaded when they change.
             - name: CONCORDAT_SECURITY_TOKENFILE
               value: /etc/concordat/tokens
+            - name: CONCORDAT_SECURITY_PARTICIPANTTOKENFILE
+              value: /etc/concordat/participant-token
             - name: SERVER_ADDRESS
               value: 0.0.0.0
           startupProbe:
@@ -118,9 +118,16 @@ spec:
           emptyDir:
             sizeLimit: 256Mi
         - name: tokens
-          secret:
-            secretName: concordat-tokens
+          projected:
             defaultMode: 0440
+            sources:
+              - secret:
+                  name: concordat-tokens
+              - secret:
+                  name: concordat-participant-token
+                  items:
+                    - key: CONCORDAT_SECURITY_PARTICIPANTTOKEN
+                      path: participant-token
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -19,9 +19,11 @@ configMapGenerator:
   - name: concordat-settings
     envs: [settings.env]
 
-# A changed secret gets a new name, after which update.sh replaces the nodes one by one.
+# The names stay the same, so Kubernetes updates the mounted files and the nodes reload them.
 secretGenerator:
   - name: concordat-tokens
     files: [tokens]
+    options: {disableNameSuffixHash: true}
   - name: concordat-participant-token
     envs: [tokens.env]
+    options: {disableNameSuffixHash: true}

@@ -334,6 +334,48 @@ tests:
       - eval_time: 2m
         alertname: ConcordatPreparedTransactionOld
         exp_alerts: []
+  - name: ConcordatHistoryLagging is raised
+    interval: 1m
+    input_series:
+      - {series: 'concordat_history_lag{job="concordat-coordinator",instance="n1"}', values: '600x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ConcordatHistoryLagging
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: 'A transaction has waited 10m 0s to be written to the history'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#the-history-lags
+  - name: ConcordatHistoryLagging is silent
+    interval: 1m
+    input_series:
+      - {series: 'concordat_history_lag{job="concordat-coordinator",instance="n1"}', values: '5x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ConcordatHistoryLagging
+        exp_alerts: []
+  - name: ConcordatHistoryNotPurged is raised
+    interval: 1m
+    input_series:
+      - {series: 'concordat_history_keep_seconds{job="concordat-coordinator",instance="n1"}', values: '2592000x20'}
+      - {series: 'concordat_history_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '2851200x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ConcordatHistoryNotPurged
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: 'The oldest row of the history expired 3d 0h 0m 0s ago'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#the-history-is-not-purged
+  - name: ConcordatHistoryNotPurged is silent
+    interval: 1m
+    input_series:
+      - {series: 'concordat_history_keep_seconds{job="concordat-coordinator",instance="n1"}', values: '2592000x20'}
+      - {series: 'concordat_history_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '2678400x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ConcordatHistoryNotPurged
+        exp_alerts: []
   - name: ConcordatLockHeldTooLong is raised
     interval: 5s
     input_series:

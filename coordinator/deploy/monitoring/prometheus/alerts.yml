@@ -84,6 +84,22 @@ groups:
           summary: 'The clock of {{ $labels.instance }} differs from the majority by {{ $value | humanizeDuration }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-clock-is-wrong
 
+      - alert: ConcordatHistoryLagging
+        expr: max by (job) (concordat_history_lag) > 120
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A transaction has waited {{ $value | humanizeDuration }} to be written to the history'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#the-history-lags
+
+      - alert: ConcordatHistoryNotPurged
+        expr: max by (job) (concordat_history_oldest_age_seconds - concordat_history_keep_seconds) > 2 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The oldest row of the history expired {{ $value | humanizeDuration }} ago'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#the-history-is-not-purged
+
       - alert: ConcordatDiskNearlyFull
         expr: concordat_disk_free < 4 * concordat_disk_floor and concordat_disk_floor > 0
         for: 1m

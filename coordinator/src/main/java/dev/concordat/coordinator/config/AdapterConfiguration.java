@@ -9,11 +9,13 @@ import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.StateView;
 import dev.concordat.coordinator.web.problem.HistoryLink;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Provides the adapters with their settings and their dependencies on each other. */
 @Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(HistoryPasswordProperties.class)
 class AdapterConfiguration {
 
     @Bean
@@ -51,7 +53,9 @@ class AdapterConfiguration {
 
     @Bean
     @ConditionalOnProperty("concordat.history.url")
-    HistorySettings historySettings(NodeSettings settings, ConcordatProperties properties) {
-        return HistorySettingsValidator.check(settings.cluster(), properties.history(), settings.dataDir());
+    HistorySettings historySettings(
+            NodeSettings settings, ConcordatProperties properties, HistoryPasswordProperties password) {
+        return HistorySettingsValidator.check(
+                settings.cluster(), properties.history(), password.passwordFile(), settings.dataDir());
     }
 }

@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param metadata Further labels of the registry entry.
  * @param username User name for etcd, or for ZooKeeper's digest authentication.
  * @param password Password for etcd or ZooKeeper.
+ * @param passwordFile File that contains the password for etcd or ZooKeeper. Reloaded when it changes.
  * @param token ACL token for Consul.
  * @param tokenFile File that contains the ACL token for Consul. Reloaded when it changes.
  * @param sslBundle SSL bundle for TLS, with the registry's CA and the client certificate.
@@ -27,6 +28,7 @@ record DiscoveryProperties(
         @DefaultValue Map<String, String> metadata,
         @Nullable String username,
         @Nullable String password,
+        @Nullable String passwordFile,
         @Nullable String token,
         @Nullable String tokenFile,
         @Nullable String sslBundle) {

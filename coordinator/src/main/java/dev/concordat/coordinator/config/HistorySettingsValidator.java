@@ -3,7 +3,9 @@ package dev.concordat.coordinator.config;
 import dev.concordat.coordinator.history.HistorySettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the history settings. Messages never include the URL, which may contain a password. */
 final class HistorySettingsValidator {
@@ -19,7 +21,8 @@ final class HistorySettingsValidator {
 
     private HistorySettingsValidator() {}
 
-    static HistorySettings check(String cluster, ConcordatProperties.History history, Path dataDir) {
+    static HistorySettings check(
+            String cluster, ConcordatProperties.History history, @Nullable String passwordFile, Path dataDir) {
         String url = history.url();
         if (url == null || !POSTGRESQL.matcher(url).matches()) {
             throw new InvalidConfigurationException(
@@ -34,7 +37,15 @@ final class HistorySettingsValidator {
                     retention + " is out of range",
                     "Choose a duration from a second to ten years, such as 30d");
         }
+        if (passwordFile != null && url.matches(".*[?&]password=.*")) {
+            throw new InvalidConfigurationException(
+                    "concordat.history.password-file",
+                    "the password in concordat.history.url would override it",
+                    "Remove the password from the URL");
+        }
+        Supplier<@Nullable String> password =
+                Passwords.read("concordat.history.", history.username(), history.password(), passwordFile);
         return new HistorySettings(
-                cluster, url, history.username(), history.password(), retention, dataDir.resolve(ACTIONS_FILE));
+                cluster, url, history.username(), password, retention, dataDir.resolve(ACTIONS_FILE));
     }
 }

@@ -48,7 +48,8 @@ final class Registrars {
         checkCredentials(type == DiscoveryProperties.Type.CONSUL);
         return switch (type) {
             case ZOOKEEPER -> zooKeeper(service);
-            case ETCD -> new EtcdRegistrar(new Etcd(http(), properties.username(), properties.password()), service);
+            case ETCD ->
+                new EtcdRegistrar(Etcd.withChangingPassword(http(), properties.username(), password()), service);
             case CONSUL -> new ConsulRegistrar(http(), service, token());
         };
     }
@@ -65,7 +66,7 @@ final class Registrars {
                 "only Consul uses a token",
                 "Set " + PREFIX + "username and password instead");
         require(
-                (properties.username() == null) == (properties.password() == null),
+                (properties.username() == null) == (properties.password() == null && properties.passwordFile() == null),
                 "password",
                 "it requires a username, and a username requires it",
                 "Set both or neither");
@@ -83,10 +84,16 @@ final class Registrars {
                 "endpoints",
                 "it is not a list of ZooKeeper servers",
                 "Write host:port,host:port, optionally followed by a chroot path");
-        String digest = properties.username() == null ? null : properties.username() + ":" + properties.password();
+        Supplier<@Nullable String> password = password();
+        Supplier<String> digest =
+                properties.username() == null ? null : () -> properties.username() + ":" + password.get();
         String bundle = properties.sslBundle();
         return new ZooKeeperRegistrar(
                 servers, service, digest, tls() == null || bundle == null ? null : () -> bundles.getBundle(bundle));
+    }
+
+    private Supplier<@Nullable String> password() {
+        return Passwords.read(PREFIX, properties.username(), properties.password(), properties.passwordFile());
     }
 
     private RegistryHttp http() {

@@ -34,7 +34,7 @@ public final class ZooKeeperRegistrar implements Registrar {
 
     private final String servers;
     private final String service;
-    private final @Nullable String digest;
+    private final @Nullable Supplier<String> digest;
     private final @Nullable Supplier<SslBundle> tls;
     private @Nullable ZooKeeper session;
     private @Nullable ZooKeeperTls stores;
@@ -43,11 +43,11 @@ public final class ZooKeeperRegistrar implements Registrar {
      * Creates a registrar that connects on first use.
      *
      * @param servers the connect string
-     * @param digest {@code user:password} for digest authentication; null for none
+     * @param digest supplies the current {@code user:password} for digest authentication; null for none
      * @param tls supplies the current bundle for each new session; null for plain connections
      */
     public ZooKeeperRegistrar(
-            String servers, String service, @Nullable String digest, @Nullable Supplier<SslBundle> tls) {
+            String servers, String service, @Nullable Supplier<String> digest, @Nullable Supplier<SslBundle> tls) {
         this.servers = servers;
         this.service = service;
         this.digest = digest;
@@ -157,7 +157,7 @@ public final class ZooKeeperRegistrar implements Registrar {
         }
         ZooKeeper connected = new ZooKeeper(servers, (int) TTL.toMillis(), event -> {}, config);
         if (digest != null) {
-            connected.addAuthInfo("digest", digest.getBytes(StandardCharsets.UTF_8));
+            connected.addAuthInfo("digest", digest.get().getBytes(StandardCharsets.UTF_8));
         }
         session = connected;
         return connected;

@@ -1,7 +1,6 @@
 package dev.concordat.coordinator.history;
 
 import dev.concordat.protocol.TransactionId;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -19,7 +18,6 @@ final class DailyPartitions {
     private static final String PREFIX = "history_transaction_";
     private static final DateTimeFormatter SUFFIX_FORMAT = DateTimeFormatter.ofPattern("yyyyMMdd", Locale.ROOT);
     private static final int DAYS_AHEAD = 2;
-    private static final int DELETE_BATCH_SIZE = 5_000;
 
     private final JdbcClient database;
     private final Set<LocalDate> created = new HashSet<>();
@@ -59,23 +57,8 @@ final class DailyPartitions {
         created.add(day);
     }
 
-    /**
-     * Drops the partitions whose transactions all ended before the given time. Deletes individual rows if a partition
-     * has later ones, or if whole days are too coarse for the retention period.
-     */
-    void purge(Instant endedBefore, boolean byDays) {
-        for (LocalDate day : existing()) {
-            boolean expired = !startOf(day.plusDays(1)).isAfter(endedBefore);
-            if (expired && !hasRowsSince(day, endedBefore)) {
-                database.sql("drop table if exists " + nameOf(day)).update();
-                created.remove(day);
-            } else if (expired || (!byDays && startOf(day).isBefore(endedBefore))) {
-                delete(day, endedBefore);
-            }
-        }
-    }
-
-    private List<LocalDate> existing() {
+    /** Returns the days that have a partition, oldest first. */
+    List<LocalDate> existing() {
         return database
                 .sql("select relid::text from pg_partition_tree('history_transaction') where isleaf")
                 .query(String.class)
@@ -83,27 +66,38 @@ final class DailyPartitions {
                 .stream()
                 .filter(name -> name.matches(PREFIX + "\\d{8}"))
                 .map(name -> LocalDate.parse(name.substring(PREFIX.length()), SUFFIX_FORMAT))
+                .sorted()
                 .toList();
     }
 
-    private boolean hasRowsSince(LocalDate day, Instant instant) {
-        return database.sql("select exists (select from " + nameOf(day) + " where ended_at >= :moment)")
-                .param("moment", instant.atOffset(ZoneOffset.UTC))
-                .query(Boolean.class)
-                .single();
+    /**
+     * Drops the day's partition if all its transactions ended before the given time.
+     *
+     * @return whether the partition is gone
+     */
+    boolean dropIfEndedBefore(LocalDate day, Instant instant) {
+        // With complete summaries, the checks read the BRIN index instead of the partition.
+        database.sql("""
+                select brin_summarize_new_values(indexrelid) from pg_index
+                join pg_class on pg_class.oid = indexrelid join pg_am on pg_am.oid = relam
+                where indrelid = :name::regclass and amname = 'brin'
+                """).param("name", nameOf(day)).query().listOfRows();
+        String hasLaterRows = "exists (select from " + nameOf(day) + " where ended_at >= '" + instant + "')";
+        if (database.sql("select " + hasLaterRows).query(Boolean.class).single()) {
+            return false;
+        }
+        // The second check is under a lock, because the writer may have added a saga of that day since the first.
+        database.sql("""
+                do $$ begin
+                    lock table %1$s in share mode;
+                    if not %2$s then drop table %1$s; end if;
+                end $$
+                """.formatted(nameOf(day), hasLaterRows)).update();
+        created.remove(day);
+        return !existing().contains(day);
     }
 
-    private void delete(LocalDate day, Instant endedBefore) {
-        int deleted;
-        do {
-            deleted = database.sql("delete from " + nameOf(day) + " where ctid = any(array(select ctid from "
-                            + nameOf(day) + " where ended_at < :moment limit " + DELETE_BATCH_SIZE + "))")
-                    .param("moment", endedBefore.atOffset(ZoneOffset.UTC))
-                    .update();
-        } while (deleted == DELETE_BATCH_SIZE);
-    }
-
-    private static String nameOf(LocalDate day) {
+    static String nameOf(LocalDate day) {
         return PREFIX + SUFFIX_FORMAT.format(day);
     }
 
@@ -111,7 +105,7 @@ final class DailyPartitions {
         return LocalDate.ofInstant(instant, ZoneOffset.UTC);
     }
 
-    private static Instant startOf(LocalDate day) {
+    static Instant startOf(LocalDate day) {
         return day.atStartOfDay(ZoneOffset.UTC).toInstant();
     }
 
@@ -122,10 +116,5 @@ final class DailyPartitions {
     /** Returns the smallest transaction id with the given timestamp. */
     static TransactionId firstIdAt(Instant instant) {
         return TransactionId.of(instant.toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
-    }
-
-    /** Whether the retention period is long enough to purge by whole days. */
-    static boolean canPurgeByDay(Duration retention) {
-        return retention.compareTo(Duration.ofDays(1)) >= 0;
     }
 }

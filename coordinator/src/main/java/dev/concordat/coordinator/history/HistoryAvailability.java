@@ -66,7 +66,7 @@ final class HistoryAvailability {
     }
 
     /** Returns the database or network error, without the data that was sent. */
-    private static String reasonOf(Throwable failure) {
+    static String reasonOf(Throwable failure) {
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         String message = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         String line = message.lines().findFirst().orElse("").replaceAll("\\p{Cntrl}", " ");

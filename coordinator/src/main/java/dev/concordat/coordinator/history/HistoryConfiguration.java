@@ -77,7 +77,7 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
             JsonMapper mapper,
             MeterRegistry registry) {
         HistoryStore store = new PostgresHistoryStore(historyWriting, settings, clock, mapper);
-        HistoryWriter historyWriter = new HistoryWriter(historyQueue, store, settings.retention(), clock);
+        HistoryWriter historyWriter = new HistoryWriter(historyQueue, store);
         Gauge.builder(
                         "concordat.history.lag",
                         historyWriter,
@@ -92,6 +92,30 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
     HistoryWriterLoop historyLoop(
             HistoryWriter historyWriter, HistoryAvailability availability, HistoryQueue historyQueue) {
         return new HistoryWriterLoop(historyWriter, availability, historyQueue);
+    }
+
+    @Bean(destroyMethod = "close")
+    HikariDataSource historyPurging(HistorySettings settings) {
+        return HistoryDataSources.openForPurge(settings);
+    }
+
+    @Bean(destroyMethod = "close")
+    HistoryPurgeLoop historyPurgeLoop(
+            HikariDataSource historyPurging,
+            HistoryWriter historyWriter,
+            HistorySettings settings,
+            InstantSource clock,
+            MeterRegistry registry) {
+        HistoryPurge purge = new HistoryPurge(historyPurging, settings.retention(), clock);
+        Gauge.builder("concordat.history.oldest.age.seconds", () -> purge.oldestAge()
+                        .toSeconds())
+                .description("Seconds since the oldest row of the history ended; 0 except on the leader")
+                .register(registry);
+        Gauge.builder("concordat.history.keep.seconds", () -> settings.retention()
+                        .toSeconds())
+                .description("The value of concordat.history.keep")
+                .register(registry);
+        return new HistoryPurgeLoop(purge, historyWriter::isActive);
     }
 
     @Bean

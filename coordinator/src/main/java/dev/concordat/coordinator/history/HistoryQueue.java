@@ -129,6 +129,10 @@ public final class HistoryQueue implements LogObserver {
         isLeader = false;
     }
 
+    synchronized boolean isLeader() {
+        return isLeader;
+    }
+
     private void clear() {
         finished.clear();
         overflowed = false;

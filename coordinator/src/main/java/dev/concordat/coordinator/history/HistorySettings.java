@@ -2,6 +2,7 @@ package dev.concordat.coordinator.history;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster the cluster that the history belongs to
  * @param url JDBC URL; may contain a password
+ * @param password supplies the password for each new connection
  * @param retention how long a transaction is kept after it ends
  * @param actionsFile this node's file for operator actions that are not in the history yet
  */
@@ -16,7 +18,7 @@ public record HistorySettings(
         String cluster,
         String url,
         @Nullable String username,
-        @Nullable String password,
+        Supplier<@Nullable String> password,
         Duration retention,
         Path actionsFile) {
 

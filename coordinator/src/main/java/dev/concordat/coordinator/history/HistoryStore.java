@@ -2,7 +2,6 @@ package dev.concordat.coordinator.history;
 
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,4 @@ interface HistoryStore {
      * @param until the time from which the state retains every transaction
      */
     void recordGap(@Nullable LogTime written, GapView gap, LogTime until);
-
-    /** Deletes the records that ended earlier, by whole days where possible, and creates the next days' partitions. */
-    void purge(Instant endedBefore);
 }

@@ -6,7 +6,6 @@ import dev.concordat.coordinator.transaction.Finished;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,23 +26,16 @@ final class HistoryWriter {
      */
     private static final Duration MAX_WRITE_DELAY = Duration.ofMinutes(1);
 
-    private static final Duration PURGE_RETRY_DELAY = Duration.ofMinutes(1);
-
     private final HistoryQueue historyQueue;
     private final HistoryStore store;
-    private final Duration retention;
-    private final InstantSource clock;
     private volatile @Nullable WriteTask inFlight;
-    private boolean migrated;
-    private Instant nextPurge = Instant.MIN;
+    private volatile boolean migrated;
     private LogTime writtenUntil = LogTime.ZERO;
     private LogTime abortsUntil = LogTime.ZERO;
 
-    HistoryWriter(HistoryQueue historyQueue, HistoryStore store, Duration retention, InstantSource clock) {
+    HistoryWriter(HistoryQueue historyQueue, HistoryStore store) {
         this.historyQueue = historyQueue;
         this.store = store;
-        this.retention = retention;
-        this.clock = clock;
     }
 
     /**
@@ -68,7 +60,6 @@ final class HistoryWriter {
         inFlight = null;
         recordActions();
         writeUnacknowledged(historyQueue.latest());
-        purge();
         return historyQueue.hasBacklog(BATCH_SIZE);
     }
 
@@ -140,21 +131,9 @@ final class HistoryWriter {
         return fraction.compareTo(MAX_WRITE_DELAY) < 0 ? fraction : MAX_WRITE_DELAY;
     }
 
-    private void purge() {
-        Instant now = clock.instant();
-        if (now.isBefore(nextPurge)) {
-            return;
-        }
-        // If the purge fails, pending writes go first.
-        nextPurge = now.plus(PURGE_RETRY_DELAY);
-        store.purge(now.minus(retention));
-        nextPurge = now.plus(purgeInterval());
-    }
-
-    /** Returns the purge interval: an hour, or less if the retention period is under a day. */
-    private Duration purgeInterval() {
-        Duration fraction = retention.dividedBy(24);
-        return fraction.compareTo(Duration.ofHours(1)) < 0 ? fraction : Duration.ofHours(1);
+    /** Whether this node is the leader and has migrated the tables. Thread-safe. */
+    boolean isActive() {
+        return migrated && historyQueue.isLeader();
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.concordat.coordinator.history;
 import dev.concordat.coordinator.rest.ViewMapper;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Collection;
@@ -162,18 +161,5 @@ final class PostgresHistoryStore implements HistoryStore {
                 .param("from", gap.from().atOffset(ZoneOffset.UTC))
                 .param("to", gap.to().atOffset(ZoneOffset.UTC))
                 .update();
-    }
-
-    @Override
-    public void purge(Instant endedBefore) {
-        dailyPartitions.createAhead(clock.instant());
-        dailyPartitions.purge(endedBefore, DailyPartitions.canPurgeByDay(settings.retention()));
-        for (String sql : List.of(
-                "delete from history_action where done_at < :moment",
-                "delete from history_gap where created_to < :moment")) {
-            database.sql(sql)
-                    .param("moment", endedBefore.atOffset(ZoneOffset.UTC))
-                    .update();
-        }
     }
 }

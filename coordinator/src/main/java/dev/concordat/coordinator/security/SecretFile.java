@@ -3,6 +3,8 @@ package dev.concordat.coordinator.security;
 import dev.concordat.protocol.internal.ReloadingFile;
 import dev.concordat.protocol.internal.UserInput;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -10,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies a token that this node sends to others, from a file that contains only that token. The file is reread on
- * demand, at most once per second. While it is unusable, the previous token stays in use. Thread-safe.
+ * Supplies a token or password that this node sends, from a file that contains nothing else. The file is reread on
+ * demand, at most once per second. While it is unusable, the previous value stays in use. Thread-safe.
  */
 public final class SecretFile implements Supplier<String> {
 
@@ -21,11 +23,11 @@ public final class SecretFile implements Supplier<String> {
 
     private final ReloadingFile<String> token;
 
-    private SecretFile(Path file, LongSupplier nanos) {
-        this.token = new ReloadingFile<>(file, MAX_BYTES, SecretFile::parse, nanos, () -> {}, problem -> LOGGER.atWarn()
+    private SecretFile(Path file, Function<String, String> parser, LongSupplier nanos) {
+        this.token = new ReloadingFile<>(file, MAX_BYTES, parser, nanos, () -> {}, problem -> LOGGER.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("problem", problem)
-                .log("Could not use the file of a token; the previous token stays in use"));
+                .log("Could not use the file of a secret; the previous value stays in use"));
     }
 
     /**
@@ -38,7 +40,27 @@ public final class SecretFile implements Supplier<String> {
     }
 
     static SecretFile open(Path file, LongSupplier nanos) {
-        return new SecretFile(file, nanos);
+        return new SecretFile(file, SecretFile::parse, nanos);
+    }
+
+    /**
+     * Opens a file with a password: one line, in which spaces are significant.
+     *
+     * @throws IllegalArgumentException if it is unusable; the message is a clause with the reason, without the password
+     */
+    public static SecretFile openPassword(Path file) {
+        return new SecretFile(file, SecretFile::parsePassword, System::nanoTime);
+    }
+
+    private static String parsePassword(String content) {
+        List<String> lines = content.replace("\uFEFF", "")
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
+        if (lines.size() != 1) {
+            throw new IllegalArgumentException("it does not hold exactly one line");
+        }
+        return lines.getFirst();
     }
 
     @Override

@@ -74,7 +74,7 @@ class ComposeFileTest {
         NodeSettings settings = new SettingsReader(limit, host -> false).read("0.0.0.0", false);
         assertThat(settings.node()).isEqualTo(node);
         assertThat(settings.members()).hasSize(3);
-        assertThat(HistorySettingsValidator.check(settings.cluster(), limit.history(), settings.dataDir())
+        assertThat(HistorySettingsValidator.check(settings.cluster(), limit.history(), null, settings.dataDir())
                         .url())
                 .isEqualTo("jdbc:postgresql://history:5432/history");
         assertThat(services).containsKey("history");

@@ -24,6 +24,8 @@ class RegistrarsTest {
             username   | type=consul endpoints=http://r:1 username=me password=hunter2
             token      | type=etcd endpoints=http://r:1 token=hunter2
             password   | type=etcd endpoints=http://r:1 username=me
+            password-file | type=etcd endpoints=http://r:1 username=me password-file=missing
+            password-file | type=zookeeper endpoints=r:1 username=me password=hunter2 password-file=missing
             token-file | type=consul endpoints=http://r:1 token-file=missing
             ssl-bundle | type=zookeeper endpoints=r:1 ssl-bundle=missing
             """)

@@ -26,7 +26,7 @@ final class HistoryFixture implements AutoCloseable {
         context.registerBean(
                 HistorySettings.class,
                 () -> new HistorySettings(
-                        "test", database.url(), database.user(), database.password(), retention, actions));
+                        "test", database.url(), database.user(), database::password, retention, actions));
         context.registerBean(InstantSource.class, InstantSource::system);
         context.registerBean(MeterRegistry.class, SimpleMeterRegistry::new);
         context.registerBean(JsonMapper.class, () -> new JsonMapper());
@@ -53,6 +53,11 @@ final class HistoryFixture implements AutoCloseable {
                 bean(HistorySettings.class),
                 bean(InstantSource.class),
                 bean(JsonMapper.class));
+    }
+
+    /** Returns a second purge, which keeps two days. */
+    HistoryPurge anotherPurge(InstantSource clock) {
+        return new HistoryPurge(context.getBean("historyPurging", DataSource.class), Duration.ofDays(2), clock);
     }
 
     <T> T bean(Class<T> type) {

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.history.HistoryReader.HistoryPage;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.dao.DataAccessException;
 
 /** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
@@ -245,14 +247,79 @@ class HistoryIT {
         // Begun three days ago, and aborted just now because its deadline has passed.
         log.apply(new Command.AbortIfExpired(late));
         awaitRows(3);
-        HistoryStore store = site.anotherStore();
-        store.purge(ManualClockLog.START.plus(Duration.ofDays(2)));
+        purgeAt(ManualClockLog.START.plus(Duration.ofDays(4)));
         assertThat(found(all(10, null))).containsExactly(lost.value(), late.value());
         assertThat(shown(old)).isNull();
-        store.purge(ManualClockLog.START.plus(Duration.ofDays(5)));
+        purgeAt(ManualClockLog.START.plus(Duration.ofDays(7)));
         assertThat(found(all(10, null))).isEmpty();
-        assertThat(count("select count(*) from pg_partition_tree('history_transaction') where isleaf"))
-                .isEqualTo(3);
+        assertThat(
+                        count(
+                                "select count(*) from pg_partition_tree('history_transaction') where isleaf and relid::text < 'history_transaction_20260305'"))
+                .isZero();
+    }
+
+    /** Runs a whole pass, and repeats it if autovacuum or the writer held a lock. */
+    private void purgeAt(Instant now) {
+        HistoryPurge purge = site.anotherPurge(() -> now);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(DataAccessException.class)
+                .until(() -> {
+                    purge.reset();
+                    while (purge.step()) {
+                        // Until the pass is complete.
+                    }
+                    return true;
+                });
+    }
+
+    @Test
+    void purgeStepDeletesOneBatchAndReportsTheOldestRow() throws SQLException {
+        log.commit("bank-a");
+        awaitRows(1);
+        int rows = 2 * HistoryPurge.BATCH_SIZE + 10;
+        site.close();
+        fillExpiredDay(rows, true);
+        // This node does not lead, so only the test purges.
+        site = new HistoryFixture(database, LONG);
+        HistoryPurge purge = site.anotherPurge(() -> ManualClockLog.START);
+        Set<Long> remaining = new HashSet<>();
+        Set<Duration> ages = new HashSet<>();
+
+        while (purge.step()) {
+            remaining.add(count("select count(*) from history_transaction_20000101"));
+            ages.add(purge.oldestAge());
+        }
+
+        assertThat(remaining).containsExactlyInAnyOrder(rows + 1L, rows + 1L - HistoryPurge.BATCH_SIZE, 11L, 1L);
+        assertThat(ages).contains(Duration.between(Instant.parse("2000-01-01T12:00:00Z"), ManualClockLog.START));
+        assertThat(purge.oldestAge()).isLessThan(Duration.ofDays(1));
+    }
+
+    @Test
+    void purgeYieldsToALongReaderAndDropsTheDayLater() throws SQLException {
+        log.commit("bank-a");
+        awaitRows(1);
+        site.close();
+        fillExpiredDay(10, false);
+        site = new HistoryFixture(database, LONG);
+        HistoryPurge purge = site.anotherPurge(() -> ManualClockLog.START);
+        try (Connection dump = database.connect();
+                Statement statement = dump.createStatement()) {
+            dump.setAutoCommit(false);
+            statement.execute("lock table history_transaction_20000101 in access share mode");
+
+            assertThatThrownBy(() -> {
+                        while (purge.step()) {
+                            // Until the drop.
+                        }
+                    })
+                    .hasStackTraceContaining("lock timeout");
+        }
+
+        purgeAt(ManualClockLog.START);
+
+        assertThat(count("select count(to_regclass('history_transaction_20000101'))"))
+                .isZero();
     }
 
     @Test
@@ -265,6 +332,48 @@ class HistoryIT {
         log.commit("bank-a");
         await().atMost(TIMEOUT).until(() -> count("select coalesce(max(written_until), 0) from history_feed") > 0);
         awaitRows(0);
+    }
+
+    @Test
+    void writerContinuesWhileAnExpiredDayWithALateRowIsPurged() throws SQLException {
+        log.commit("bank-a");
+        awaitRows(1);
+        site.close();
+        fillExpiredDay(10, true);
+        run("""
+                create function stall() returns trigger language plpgsql as 'begin perform pg_sleep(600); end';
+                create trigger stall before delete on history_transaction_20000101 execute function stall()
+                """);
+        String stalled = "from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'";
+        site = new HistoryFixture(database, Duration.ofDays(3_650));
+        log = new ManualClockLog(site.backlog());
+        log.lead();
+        try {
+            await().atMost(TIMEOUT).until(() -> count("select count(*) " + stalled) == 1);
+
+            log.advance(Duration.ofSeconds(1)).commit("bank-a");
+
+            await().atMost(TIMEOUT.dividedBy(2)).until(() -> count("select count(*) from history_transaction") == 13);
+            assertThat(count("select count(*) " + stalled)).isOne();
+        } finally {
+            run("select pg_terminate_backend(pid) " + stalled);
+        }
+    }
+
+    /** Fills the partition of 1 January 2000, optionally with one more transaction that has only just ended. */
+    private void fillExpiredDay(int rows, boolean late) throws SQLException {
+        String first =
+                DailyPartitions.firstIdAt(Instant.parse("2000-01-01T00:00:00Z")).value();
+        String next =
+                DailyPartitions.firstIdAt(Instant.parse("2000-01-02T00:00:00Z")).value();
+        run("""
+                create table history_transaction_20000101 partition of history_transaction
+                    for values from ('%1$s') to ('%2$s') with (autovacuum_enabled = false);
+                insert into history_transaction (id, status, ended_at, participants, rank, view)
+                select '%1$s' || lpad(n::text, 8, '0'), 'committed',
+                    case when n > %3$d then now() else '2000-01-01 12:00Z' end, '{}', 1, '{}'
+                from generate_series(1, %4$d) n
+                """.formatted(first, next, rows, late ? rows + 1 : rows));
     }
 
     @Test

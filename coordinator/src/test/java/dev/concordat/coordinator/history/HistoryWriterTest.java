@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that every finished transaction is written once, despite leader changes, failures and late writers. */
 class HistoryWriterTest {
 
-    private static final Duration KEEP = Duration.ofDays(30);
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final HistoryQueue historyQueue = new HistoryQueue(50);
@@ -32,7 +31,7 @@ class HistoryWriterTest {
     private final HistoryWriter historyWriter = feeder(historyQueue);
 
     private HistoryWriter feeder(HistoryQueue of) {
-        return new HistoryWriter(of, history, KEEP, () -> log.state().now().instant());
+        return new HistoryWriter(of, history);
     }
 
     private static void drain(HistoryWriter historyWriter) {

@@ -4,7 +4,6 @@ import dev.concordat.coordinator.rest.ViewMapper;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.protocol.TransactionId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,10 +85,5 @@ final class InMemoryHistoryStore implements HistoryStore {
                 written = until;
             }
         });
-    }
-
-    @Override
-    public void purge(Instant endedBefore) {
-        run(() -> rows.values().removeIf(historyRow -> historyRow.endedAt().isBefore(endedBefore)));
     }
 }

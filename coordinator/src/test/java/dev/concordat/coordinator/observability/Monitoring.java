@@ -73,6 +73,8 @@ public final class Monitoring {
         alerts().forEach(alert -> metrics.addAll(metricsOf(alert.expression())));
         ofTheDashboard().forEach(expression -> metrics.addAll(metricsOf(expression)));
         metrics.remove("up");
+        // Only a node with a history has these.
+        metrics.removeIf(name -> name.startsWith("concordat_history_"));
         metrics.removeIf(name -> name.startsWith("concordat_prepared_")
                 || name.startsWith("concordat_outbox_")
                 || name.startsWith("concordat_purge_")

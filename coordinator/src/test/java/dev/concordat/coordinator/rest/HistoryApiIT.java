@@ -111,7 +111,11 @@ class HistoryApiIT {
         Response unknown = node.get("/v1/history/" + node.newId());
         assertThat(unknown.status()).isEqualTo(404);
         assertThat(unknown.slug()).isEqualTo("transaction-unknown");
-        assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_history_lag");
+        assertThat(node.get("/actuator/prometheus").response().body())
+                .contains(
+                        "concordat_history_lag",
+                        "concordat_history_oldest_age_seconds ",
+                        "concordat_history_keep_seconds ");
     }
 
     /** Checks the actions on the cluster, which are recorded in no transaction. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,8 @@ public final class Etcd {
     private static final System.Logger LOG = System.getLogger(Etcd.class.getName());
 
     private final RegistryHttp http;
-    private final Map<String, String> credentials;
+    private final @Nullable String username;
+    private final Supplier<@Nullable String> password;
     private volatile @Nullable String token;
 
     /** The stored form of an entry. */
@@ -34,10 +36,19 @@ public final class Etcd {
 
     /** Creates a client, which authenticates if it has a user name. */
     public Etcd(RegistryHttp http, @Nullable String username, @Nullable String password) {
+        this(username, () -> password, http);
+    }
+
+    private Etcd(@Nullable String username, Supplier<@Nullable String> password, RegistryHttp http) {
         this.http = http;
-        this.credentials = username == null
-                ? Map.of()
-                : Map.of("name", username, "password", Objects.requireNonNullElse(password, ""));
+        this.username = username;
+        this.password = password;
+    }
+
+    /** Creates a client that requests the current password for each authentication. */
+    public static Etcd withChangingPassword(
+            RegistryHttp http, @Nullable String username, Supplier<@Nullable String> password) {
+        return new Etcd(username, password, http);
     }
 
     /** Returns the entries of a service, without malformed ones. */
@@ -109,7 +120,7 @@ public final class Etcd {
     }
 
     private JsonValue call(String path, Map<String, ?> body) throws IOException, InterruptedException {
-        if (credentials.isEmpty()) {
+        if (username == null) {
             return post(path, Map.of(), body);
         }
         String cachedToken = token;
@@ -121,13 +132,14 @@ public final class Etcd {
                 token = null;
             }
         }
-        String fresh = authenticate();
+        String fresh =
+                authenticate(Map.of("name", username, "password", Objects.requireNonNullElse(password.get(), "")));
         token = fresh;
         return post(path, headers(fresh), body);
     }
 
     /** Returns an empty token while authentication is disabled, so that clients can get their users before it is enabled. */
-    private String authenticate() throws IOException, InterruptedException {
+    private String authenticate(Map<String, String> credentials) throws IOException, InterruptedException {
         try {
             return post("auth/authenticate", Map.of(), credentials)
                     .path("token")
