@@ -51,7 +51,7 @@ class InterceptorChainTest {
     void eachAttemptOfAnOuterInterceptorHasItsOwnBranch() {
         ClientHttpRequestInterceptor twice = (request, body, execution) -> {
             execution.execute(request, body).close();
-            return execution.execute(request, body);
+            return execution.execute(request, new byte[] {2});
         };
 
         post("/rooms", twice, propagation);
