@@ -131,6 +131,11 @@ record Jackson2Json(ObjectMapper mapper) implements Json {
                 .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE));
     }
 
+    @Override
+    public JsonInspector inspector() {
+        return new Jackson2Inspector(mapper);
+    }
+
     private static final class IncludeAll extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 

@@ -107,6 +107,11 @@ record Jackson3Json(JsonMapper mapper) implements Json {
                 .build());
     }
 
+    @Override
+    public JsonInspector inspector() {
+        return new Jackson3Inspector(mapper);
+    }
+
     private static final class IncludeAll extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 

@@ -50,6 +50,9 @@ public interface Json {
     /** Returns a copy that calls only those getters that are annotated. */
     Json withoutGetters();
 
+    /** Creates an inspector, which has its own copy of the mapper. */
+    JsonInspector inspector();
+
     /** Serializes a value as UTF-8. */
     default byte[] writeBytes(@Nullable Object value) {
         return write(value).getBytes(StandardCharsets.UTF_8);

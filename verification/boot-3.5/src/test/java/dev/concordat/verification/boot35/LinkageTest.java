@@ -26,6 +26,10 @@ class LinkageTest {
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
         // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
+                        "Jackson3Inspector",
+                        "Jackson3Inspector$NoAnyGetters",
+                        "Jackson3Inspector$Traced",
+                        "Jackson3Inspector$Tracing",
                         "Jackson3Json",
                         "Jackson3Json$IncludeAll",
                         "Jackson3Json$TimestampReader",

@@ -17,6 +17,10 @@ class LinkageTest {
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
         // Nor are the pools other than HikariCP, whose versions the application chooses.
         assertThat(Linkage.problems(
+                        "Jackson2Inspector",
+                        "Jackson2Inspector$NoAnyGetters",
+                        "Jackson2Inspector$Traced",
+                        "Jackson2Inspector$Tracing",
                         "Jackson2Json",
                         "Jackson2Json$IncludeAll",
                         "Jackson2Json$TimestampReader",

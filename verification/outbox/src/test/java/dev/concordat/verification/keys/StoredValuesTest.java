@@ -4,18 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.protocol.internal.json.Json;
 import java.lang.reflect.Constructor;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +48,8 @@ class StoredValuesTest {
 
     private final ExactJson json;
 
-    StoredValuesTest(Json mapper) {
-        json = new ExactJson(() -> mapper);
+    StoredValuesTest(ExactJson json) {
+        this.json = json;
     }
 
     static Stream<Arguments> mappers() throws ClassNotFoundException {
@@ -70,7 +79,8 @@ class StoredValuesTest {
     private static Arguments adapter(String name, Object mapper) throws ClassNotFoundException {
         Constructor<?> constructor =
                 Class.forName(Json.class.getPackageName() + "." + name).getDeclaredConstructors()[0];
-        return Arguments.argumentSet(name, BeanUtils.instantiateClass(constructor, mapper));
+        Json adapter = (Json) BeanUtils.instantiateClass(constructor, mapper);
+        return Arguments.argumentSet(name, new ExactJson(() -> adapter));
     }
 
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -111,7 +121,7 @@ class StoredValuesTest {
     })
     interface Means {}
 
-    record Card(String token) implements Means {}
+    record Card(@Nullable String token) implements Means {}
 
     record Cash(String id) implements Means {}
 
@@ -161,6 +171,68 @@ class StoredValuesTest {
         public Set<Person> friends = new HashSet<>();
     }
 
+    record Small(@JsonAlias("old") byte value) {}
+
+    record Rounded(double value) {}
+
+    record Dated(Date value) {}
+
+    record Timed(Instant departure) {}
+
+    record Keyed(Map<Integer, String> value) {}
+
+    record ByStatus(Map<Status, Integer> value) {}
+
+    record Flat(String note, @JsonUnwrapped(prefix = "p_") Payer payer) {}
+
+    public static class Open {
+        public @Nullable String chargeId;
+        private final Map<String, Object> others = new HashMap<>();
+
+        @JsonAnySetter
+        void put(String name, Object value) {
+            others.put(name, value);
+        }
+
+        @JsonAnyGetter
+        Map<String, Object> others() {
+            return others;
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public static class Sparse extends Open {}
+
+    public static class WithoutGetter {
+        public int cents;
+
+        @Nullable
+        String chargeId;
+
+        public void setChargeId(String chargeId) {
+            this.chargeId = chargeId;
+        }
+    }
+
+    /** Is written differently each time, as with encryption. */
+    record Salted(String secret) {
+        @JsonCreator
+        static Salted parse(String text) {
+            return new Salted(text.substring(text.indexOf(':') + 1));
+        }
+
+        @JsonValue
+        String format() {
+            return UUID.randomUUID() + ":" + secret;
+        }
+    }
+
+    record Login(
+            Salted token,
+
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable
+            String pin) {}
+
     private static Arguments stored(String text, Class<?> type, Object expected) {
         return Arguments.of(text.replace('\'', '"'), type, expected);
     }
@@ -172,7 +244,7 @@ class StoredValuesTest {
                 stored("{'chargeId':'c1','amount':0}", Charge.class, "unknown $.amount and lacks cents"),
                 stored("{'charges':[{'id':'c1','cents':5}],'refunds':{}}", Booking.class, "$.charges[*].id"),
                 stored("{'charges':[],'refunds':{'a':{'id':'c1','cents':5}}}", Booking.class, "$.refunds.a.id"),
-                stored("{'old':{'id':'c1','cents':5}}", Wrapper.class, "$.old.id"),
+                stored("{'old':{'id':'c1','cents':5}}", Wrapper.class, "$.charge.id"),
                 stored("{'id':'c1','amount':5}", Aliased.class, "$.amount"),
                 stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'b'}]}", Mixed.class, "lacks token"),
                 stored("{'means':[{'@type':'cash','id':'a'},{'@type':'card','id':'a'}]}", Mixed.class, "lacks token"),
@@ -185,13 +257,16 @@ class StoredValuesTest {
                         Shared.class,
                         "$.charge.id"),
                 stored("{'first':{'id':'a'},'second':{'id':'a'}}", Split.class, "$.second.id"),
-                stored("{'charge':{'chargeId':'c1','cents':5}}", Charge.class, "unknown $.charge and lacks chargeId"),
-                stored("{'id':'a','payer':{}}", Moved.class, "unknown $.id and lacks token"),
+                stored(
+                        "{'charge':{'chargeId':'c1','cents':5}}",
+                        Charge.class,
+                        "unknown $.charge and lacks cents, chargeId"),
+                stored("{'id':'a','payer':{}}", Moved.class, "unknown $.id and lacks $.payer.id, token"),
                 stored("{'token':'t','id':'a','payer':{}}", Moved.class, "unknown $.id and lacks $.payer.id"),
                 stored("{'payer':{'id':'a','token':'t'}}", Moved.class, "unknown $.payer.token and lacks $.token"),
                 stored("{'old':'t','payer':{'id':'a','token':null}}", Moved.class, "unknown $.old and lacks token"),
                 stored("{'id':'c1'}", OldGetter.class, "unknown $.id and lacks chargeId"),
-                stored("{'labels':['a','a']}", Labels.class, "$.labels has another type"),
+                stored("{'labels':['a','a']}", Labels.class, "$.labels[*] has another type"),
                 stored("{'chargeId':7,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':true,'cents':5}", Charge.class, "$.chargeId has another type"),
                 stored("{'chargeId':'c1','cents':'5'}", Charge.class, "$.cents has another type"),
@@ -204,6 +279,17 @@ class StoredValuesTest {
                 stored("{'tags':'a'}", Tags.class, "$.tags"),
                 stored("{'status':'PAID','day':'2026-01-01T10:00:00'}", Payment.class, "day"),
                 stored("{'id':'c1','cents':5,'link':'/1'}", Linked.class, "lacks chargeId"),
+                stored("{'value':200}", Small.class, "$.value has another type"),
+                stored("{'old':'5'}", Small.class, "$.value has another type"),
+                stored("{'value':0.12345678901234567891}", Rounded.class, "$.value has another type"),
+                stored("{'value':'2026-01-01T10:00:00.123456Z'}", Dated.class, "$.value has another type"),
+                stored("{'departure':'2026-01-01T10:00:00+02:00'}", Timed.class, "departure"),
+                stored("{'status':'1'}", Settled.class, "status"),
+                stored("{'value':{'01':'a'}}", Keyed.class, "$.value.01 has another type"),
+                stored("{'value':{'1':'a','01':'a'}}", Keyed.class, "$.value.01 has another type"),
+                stored("{'id':'c1'}", Open.class, "unknown $.id and lacks chargeId"),
+                stored("{'id':'c1','cents':5}", WithoutGetter.class, "unknown $.id and lacks chargeId"),
+                stored("{'note':'n','p_key':'a'}", Flat.class, "unknown $.p_key and lacks p_id"),
                 stored("'5'", Long.class, "$ has another type"));
     }
 
@@ -234,6 +320,16 @@ class StoredValuesTest {
                         Tagged.class,
                         new Tagged(new Tags(List.of("a", "a")))),
                 stored("{'token':'t','id':'b','payer':{'id':'a'}}", Moved.class, new Moved("t", new Payer("a"))),
+                stored("{'old':5}", Small.class, new Small((byte) 5)),
+                stored("{'value':1.50}", Rounded.class, new Rounded(1.5)),
+                stored("{'value':{'2':'b','1':'a'},'removed':1}", Keyed.class, new Keyed(Map.of(1, "a", 2, "b"))),
+                stored("{'value':{'SETTLED':1}}", ByStatus.class, new ByStatus(Map.of(Status.PAID, 1))),
+                stored("{'p_id':'a','note':'n','removed':1}", Flat.class, new Flat("n", new Payer("a"))),
+                stored("{'token':'1:a','removed':1}", Login.class, new Login(new Salted("a"), null)),
+                stored(
+                        "{'means':[{'id':'a','@type':'cash','removed':1},{'@type':'card'}]}",
+                        Mixed.class,
+                        new Mixed(List.of(new Cash("a"), new Card(null)))),
                 stored("{'status':'SETTLED'}", Settled.class, new Settled(Status.PAID)));
     }
 
@@ -254,6 +350,20 @@ class StoredValuesTest {
         String withRemovedField = write(new Charge(null, 5)).replace("}", ",\"removed\":1}");
 
         assertThat(json.read(withRemovedField, Charge.class)).isEqualTo(new Charge(null, 5));
+    }
+
+    @Test
+    void anySetterKeepsItsEntries() {
+        assertThat(json.read("{\"note\":1,\"chargeId\":\"c1\"}", Open.class))
+                .hasFieldOrPropertyWithValue("others", Map.of("note", 1));
+        // The releases omitted null fields.
+        assertThat(json.read("{\"note\":1}", Sparse.class)).hasFieldOrPropertyWithValue("others", Map.of("note", 1));
+    }
+
+    @Test
+    void fieldThatHasLostItsGetterReads() {
+        assertThat(json.read("{\"chargeId\":\"c1\",\"cents\":5}", WithoutGetter.class))
+                .hasFieldOrPropertyWithValue("chargeId", "c1");
     }
 
     @Test

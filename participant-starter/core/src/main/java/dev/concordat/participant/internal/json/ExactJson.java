@@ -7,8 +7,8 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
@@ -25,8 +25,7 @@ public final class ExactJson {
     /** The variant of each mapper that writes every property, so that a later reader can tell a null field from a new one. */
     private final List<Supplier<Json>> explicitMappers;
 
-    /** Writes a value whose getter fails on a new field, or outside the request that stored it. */
-    private final Supplier<Json> fieldMapper;
+    private final List<Supplier<ClassChanges.Mappers>> inspectors;
 
     public ExactJson(Supplier<Json> json) {
         Supplier<Json> exact = SingletonSupplier.of(() -> json.get().withExactTimes())::obtain;
@@ -36,7 +35,10 @@ public final class ExactJson {
                 .<Supplier<Json>>map(
                         mapper -> SingletonSupplier.of(() -> mapper.get().forChangingClasses())::obtain)
                 .toList();
-        this.fieldMapper = SingletonSupplier.of(() -> complete.get().withoutGetters())::obtain;
+        this.inspectors = IntStream.range(0, mappers.size())
+                .<Supplier<ClassChanges.Mappers>>mapToObj(i -> SingletonSupplier.of(() -> new ClassChanges.Mappers(
+                        mappers.get(i).get(), explicitMappers.get(i).get()))::obtain)
+                .toList();
     }
 
     /**
@@ -47,23 +49,27 @@ public final class ExactJson {
     public @Nullable Object read(String text, Type type) {
         int index = text.length() - text.stripLeading().length();
         Json json = explicitMappers.get(index).get();
-        Function<String, @Nullable Object> reader = stored -> json.readNullable(stored, type);
-        Function<@Nullable Object, String> writer = value -> {
-            try {
-                return write(json, index, value, type);
-            } catch (JsonException e) {
-                return write(fieldMapper.get(), index, value, type);
-            }
-        };
+        BiFunction<Json, @Nullable Object, String> writer = (mapper, value) -> write(mapper, index, value, type);
         try {
-            Object value = reader.apply(text);
-            Optional<String> change = ClassChanges.find(text.stripLeading(), writer.apply(value), reader, writer);
+            Object value = json.readNullable(text, type);
+            if (writesBack(text, () -> writer.apply(json, value))) {
+                return value;
+            }
+            Optional<String> change = new ClassChanges(inspectors.get(index).get(), writer, text, type, value).find();
             if (change.isPresent()) {
                 throw new IllegalStateException(mismatch(type, change.get()));
             }
             return value;
         } catch (JsonException e) {
             throw new IllegalStateException(mismatch(type, String.valueOf(e.getMessage())), e);
+        }
+    }
+
+    private static boolean writesBack(String text, Supplier<String> writer) {
+        try {
+            return writer.get().equals(text.stripLeading());
+        } catch (JsonException getterFailed) {
+            return false;
         }
     }
 

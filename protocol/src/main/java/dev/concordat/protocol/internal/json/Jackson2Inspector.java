@@ -1,0 +1,178 @@
+package dev.concordat.protocol.internal.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.deser.std.EnumMapDeserializer;
+import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The inspector for Jackson 2. */
+final class Jackson2Inspector implements JsonInspector {
+
+    private static final ObjectReader DOCUMENTS =
+            new ObjectMapper().readerFor(Object.class).with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    private final Set<String> enumAliases = ConcurrentHashMap.newKeySet();
+    private final ObjectMapper mapper;
+
+    Jackson2Inspector(ObjectMapper original) {
+        ObjectMapper copy;
+        try {
+            copy = original.copy();
+        } catch (IllegalStateException subclassWithoutCopy) {
+            this.mapper = original;
+            return;
+        }
+        this.mapper = copy.setAnnotationIntrospectors(
+                        new AnnotationIntrospectorPair(
+                                new NoAnyGetters(),
+                                copy.getSerializationConfig().getAnnotationIntrospector()),
+                        copy.getDeserializationConfig().getAnnotationIntrospector())
+                .registerModule(new SimpleModule("concordat-inspector").setDeserializerModifier(new Tracing()));
+    }
+
+    @Override
+    public @Nullable Object parse(String json) {
+        try {
+            return DOCUMENTS.readValue(json);
+        } catch (IOException e) {
+            throw new JsonException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Trace trace(String json, Type type) {
+        Trace trace = new Trace();
+        try (JsonParser text = mapper.createParser(json);
+                TokenBuffer tokens = new TokenBuffer(mapper, false)) {
+            while (text.nextToken() != null) {
+                if (text.hasToken(JsonToken.FIELD_NAME)) {
+                    tokens.writeFieldName(trace.register(
+                            text.currentName(),
+                            text.getParsingContext().getParent().pathAsPointer().toString()));
+                } else {
+                    tokens.copyCurrentEvent(text);
+                }
+            }
+            mapper.readerFor(mapper.constructType(type))
+                    .withAttribute(Trace.class, trace)
+                    .readValue(tokens.asParser());
+            return trace;
+        } catch (IOException e) {
+            throw new JsonException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean isEnumAlias(Object text) {
+        return enumAliases.contains(text);
+    }
+
+    @Override
+    public Json withoutAnyGetters() {
+        return new Jackson2Json(mapper);
+    }
+
+    private static final class NoAnyGetters extends NopAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public Boolean hasAnyGetter(Annotated member) {
+            return false;
+        }
+    }
+
+    private final class Tracing extends BeanDeserializerModifier {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription description, JsonDeserializer<?> target) {
+            return target instanceof BeanDeserializerBase bean
+                            && !bean.getValueInstantiator().canCreateUsingDelegate()
+                    ? new Traced(target)
+                    : target;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyMapDeserializer(
+                DeserializationConfig config, MapType type, BeanDescription description, JsonDeserializer<?> target) {
+            enumAliases.addAll(Trace.aliasesOf(type.getKeyType().getRawClass()));
+            return target instanceof MapDeserializer || target instanceof EnumMapDeserializer
+                    ? new Traced(target)
+                    : target;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyEnumDeserializer(
+                DeserializationConfig config, JavaType type, BeanDescription description, JsonDeserializer<?> target) {
+            enumAliases.addAll(Trace.aliasesOf(type.getRawClass()));
+            return target;
+        }
+    }
+
+    private static final class Traced extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        Traced(JsonDeserializer<?> target) {
+            super(target);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> target) {
+            return new Traced(target);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            if (json.hasToken(JsonToken.START_OBJECT)) {
+                json.nextToken();
+            }
+            if (json.hasToken(JsonToken.FIELD_NAME) && context.getAttribute(Trace.class) instanceof Trace trace) {
+                trace.record(json.currentName(), layout(context.getConfig()));
+            }
+            return super.deserialize(json, context);
+        }
+
+        private ObjectLayout layout(DeserializationConfig config) {
+            if (!(getDelegatee() instanceof BeanDeserializerBase bean)) {
+                return new ObjectLayout(null, null);
+            }
+            List<ReadProperty> properties = new ArrayList<>();
+            bean.properties()
+                    .forEachRemaining(property -> properties.add(ReadProperty.of(
+                            property.getName(),
+                            property.findAliases(config).stream().map(PropertyName::getSimpleName),
+                            type -> property.getMember() == null ? null : property.getAnnotation(type))));
+            return new ObjectLayout(
+                    properties,
+                    bean.getObjectIdReader() == null
+                            ? null
+                            : bean.getObjectIdReader().propertyName.getSimpleName());
+        }
+    }
+}
