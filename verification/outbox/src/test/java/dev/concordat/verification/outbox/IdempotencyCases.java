@@ -50,12 +50,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -382,6 +384,40 @@ abstract class IdempotencyCases {
 
         assertThat(payments.converse(request, this::book)).isEqualTo(payments.converse(request, this::book));
         assertBooked(1, 2);
+    }
+
+    private int failAfter(Prepare prepare, Runnable statements) {
+        ResponseEntity<Integer> response = template.execute(once.withPrepare(prepare), transaction -> {
+            work.local(statements);
+            return ResponseEntity.status(503).body(runs.incrementAndGet());
+        });
+        return Objects.requireNonNull(response.getBody());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ON_RETURN", "ON_REQUEST"})
+    void failureAfterOnlyAQueryLeavesTheKeyFree(Prepare prepare) {
+        Runnable query = () -> jdbc.queryForList("select count(*) from payments where request = ?", key);
+        Runnable write = () -> jdbc.update("insert into payments values (?, 1)", key);
+
+        assertThat(Stream.of(query, query, write, write).map(statements -> failAfter(prepare, statements)))
+                .containsExactly(1, 2, 3, 3);
+        assertBooked(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ON_RETURN", "ON_REQUEST"})
+    void failureAfterAQueryThatWritesUsesUpTheKey(Prepare prepare) {
+        String function = "book_" + prepare;
+        String insert = "insert into payments values ('" + key + "', 1);";
+        jdbc.execute("create function " + function + "() returns integer "
+                + (this instanceof PostgresIdempotencyIT
+                        ? "language sql as $$ " + insert + " select 1 $$"
+                        : "deterministic begin " + insert + " return 1; end"));
+        Runnable query = () -> jdbc.queryForList("select " + function + "()");
+
+        assertThat(failAfter(prepare, query)).isEqualTo(failAfter(prepare, query));
+        assertBooked(1);
     }
 
     @Test

@@ -24,6 +24,8 @@ public final class LocalBranches {
     private final MissingWork missingWork;
     private final AbortCauses causes;
     private int workCount;
+    private int queryCount;
+    private volatile boolean countsQueries;
 
     LocalBranches(
             BranchRegistry registry,
@@ -206,6 +208,29 @@ public final class LocalBranches {
     public List<BranchId> prepared() {
         synchronized (registry) {
             return lifecycle.prepared();
+        }
+    }
+
+    /** Makes local transactions find out whether they have only read, which may cost round trips. */
+    public void countQueries() {
+        countsQueries = true;
+    }
+
+    public boolean countsQueries() {
+        return countsQueries;
+    }
+
+    /** Records that a local transaction that was just prepared or joined has only read. */
+    public void recordQuery() {
+        synchronized (registry) {
+            queryCount++;
+        }
+    }
+
+    /** Whether all of the registry's {@linkplain BranchRegistry#workCount work}, if any, has only read. */
+    public boolean hasOnlyQueries() {
+        synchronized (registry) {
+            return registry.workCount() == queryCount;
         }
     }
 

@@ -82,6 +82,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
             @Nullable GlobalTransaction transaction)
             throws E {
         scope = BranchScope.current().orElseThrow();
+        scope.branches().local().countQueries();
         boolean hadErrorStatus = Failures.hasErrorStatus(options.idempotencyArguments());
         T result;
         try {
@@ -113,11 +114,15 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         return !scope.timeLeft().isZero() && scope.branches().rollbackCause().isEmpty();
     }
 
+    private boolean hasWork() {
+        return !scope.branches().local().hasOnlyQueries();
+    }
+
     /** Returns whether the transaction has nothing to commit, and then keeps it that way, because it ends without its key. */
     private boolean endsWithoutWork(GlobalTransactionOptions options) {
         boolean commitsEarlierSteps = options.resume() != null
                 && scope.saga().filter(SagaContext::isSuspensionRequested).isEmpty();
-        if (commitsEarlierSteps || scope.branches().workCount() > 0) {
+        if (commitsEarlierSteps || hasWork()) {
             return false;
         }
         BranchScope.Binding unbound = BranchScope.bindNone();
@@ -126,11 +131,11 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         } finally {
             unbound.close();
         }
-        if (scope.branches().workCount() > 0) {
+        if (hasWork()) {
             return false;
         }
         scope.branches().seal();
-        if (scope.branches().workCount() > 0) {
+        if (hasWork()) {
             scope.branches()
                     .setRollbackOnly(
                             AbortReason.REQUESTED.wireName(), "another thread wrote after the call had failed");

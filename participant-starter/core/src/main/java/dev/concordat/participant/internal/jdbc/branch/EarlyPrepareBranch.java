@@ -59,9 +59,14 @@ public final class EarlyPrepareBranch extends LocalBranch {
         Optional<OnePhaseCommit> onePhase = scope().onePhase().filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
         scope().saga().ifPresent(transaction()::requireGuard);
+        boolean query = scope().branches().local().countsQueries()
+                && transaction().openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());
         if (onePhase.flatMap(OnePhaseCommit::result).isEmpty()) {
             recordVote(result);
+            if (query && result.vote() == Vote.PREPARED) {
+                scope().branches().local().recordQuery();
+            }
         } else if (result.vote() == Vote.REFUSED) {
             rethrow(result.failure());
         } else {

@@ -176,7 +176,9 @@ public final class HeldWork extends LocalBranch {
     @Override
     public void commit() throws SQLException {
         closeStatements();
+        boolean query;
         try {
+            query = scope().branches().local().countsQueries() && appearsReadOnly && hasOnlyRead();
             held.commitWork(this);
         } catch (SQLException | RuntimeException e) {
             onRollback();
@@ -186,8 +188,20 @@ public final class HeldWork extends LocalBranch {
             throw e;
         }
         scope().branches().local().recordJoin(id(), key().branch(), held.instance(), LocalWorkResolver.current());
+        if (query) {
+            scope().branches().local().recordQuery();
+        }
         held.deferCallbacks(this);
         scope().saga().ifPresent(saga -> saga.guard(key().branch()));
+    }
+
+    private boolean hasOnlyRead() {
+        held.lockConnection(this);
+        try {
+            return transaction().openBranch().hasOnlyRead(connection());
+        } finally {
+            held.unlockConnection();
+        }
     }
 
     @Override

@@ -77,6 +77,16 @@ public interface OpenBranch {
     /** Determines what the transaction has done, when its connection is closed without commit or rollback. */
     Work uncommittedWork(Connection connection);
 
+    /** Whether the open transaction has provably neither written nor locked a row. May query the server. */
+    default boolean hasOnlyRead(Connection connection) {
+        return uncommittedWork(connection) == Work.READ;
+    }
+
+    /** Like {@link #hasOnlyRead}, but false without a query if {@link #needsPrepare} finds that out. */
+    default boolean isPreparedAfterOnlyReading(Connection connection) {
+        return false;
+    }
+
     /** Stops monitoring the transaction, as no more work follows. Idempotent. */
     void onEnd();
 

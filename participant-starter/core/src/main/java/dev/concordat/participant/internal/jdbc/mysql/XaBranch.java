@@ -15,8 +15,10 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class XaBranch implements OpenBranch {
 
     private static final Logger LOG = LoggerFactory.getLogger(XaBranch.class);
+    private static final int MAX_QUERIES = 64;
 
     private final BranchKey key;
     private final BranchStart start;
@@ -44,7 +47,10 @@ final class XaBranch implements OpenBranch {
     private final long lockTimeoutSeconds;
     private final boolean resetsLockTimeout;
     private volatile Phase phase = Phase.NONE;
+    private final Set<String> queries = new HashSet<>();
     private boolean used;
+    private boolean unwrapped;
+    private boolean hasText;
     private boolean likelyReadOnly = true;
     private @Nullable SQLException rolledBackBy;
 
@@ -119,8 +125,10 @@ final class XaBranch implements OpenBranch {
     @Override
     public void inspectSql(@Nullable String sql) throws SQLException {
         requireNotRolledBack();
+        hasText = sql != null;
         if (sql == null) {
-            likelyReadOnly = false;
+            // A conversation enlists before a statement has its text, and cannot be unwrapped.
+            likelyReadOnly &= conversation.unmark().isPresent();
             return;
         }
         MySqlTraits traits = driver.rules().traits(sql);
@@ -128,6 +136,9 @@ final class XaBranch implements OpenBranch {
             throw Refusals.transactionCommand(key.transaction(), traits.transactionCommand());
         }
         likelyReadOnly &= traits.likelyReadOnly();
+        if (likelyReadOnly && queries.size() <= MAX_QUERIES) {
+            queries.add(sql);
+        }
         traits.targets().forEach(table -> engines.requireTransactional(key, table));
         temporaryTables.record(sql);
     }
@@ -143,6 +154,8 @@ final class XaBranch implements OpenBranch {
     @Override
     public void beforeStatement(Statement statement) {
         used = true;
+        // An updatable result set writes without a text.
+        likelyReadOnly &= hasText;
     }
 
     @Override
@@ -156,6 +169,7 @@ final class XaBranch implements OpenBranch {
     @Override
     public void onUnwrap() {
         temporaryTables.recordUnknown();
+        unwrapped = true;
         used = true;
     }
 
@@ -197,6 +211,33 @@ final class XaBranch implements OpenBranch {
             return Work.READ;
         }
         return likelyReadOnly && rolledBackBy == null ? Work.UNKNOWN : Work.WRITTEN;
+    }
+
+    /** A query can write through a function, so the catalog has to confirm each one. */
+    @Override
+    public boolean hasOnlyRead(Connection connection) {
+        Work work = uncommittedWork(connection);
+        if (work != Work.UNKNOWN || unwrapped || queries.size() > MAX_QUERIES) {
+            return work == Work.READ;
+        }
+        try {
+            SessionSettings session = SessionSettings.of(connection);
+            QueryInspector inspector = new QueryInspector(connection);
+            for (String query : queries) {
+                if (!inspector.inspect(query, session, true).functions().isEmpty()) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (SQLException e) {
+            LOG.debug("A query may have written, transaction={}, branch={}", key.transaction(), key.branch(), e);
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isPreparedAfterOnlyReading(Connection connection) {
+        return used && !readOnly && hasOnlyRead(connection);
     }
 
     @Override
