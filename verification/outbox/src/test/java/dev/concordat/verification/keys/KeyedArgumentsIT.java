@@ -11,14 +11,18 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import java.io.ByteArrayInputStream;
 import java.math.BigDecimal;
+import java.nio.IntBuffer;
 import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.AbstractList;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -96,6 +101,123 @@ class KeyedArgumentsIT extends KeyedShop {
         }
     }
 
+    static class Sourced extends ApplicationEvent {
+        private static final long serialVersionUID = 1L;
+
+        Sourced(Object source) {
+            super(source);
+        }
+    }
+
+    static class Price extends BigDecimal {
+        private static final long serialVersionUID = 1L;
+        final String currency = "EUR";
+
+        Price(String amount) {
+            super(amount);
+        }
+    }
+
+    static class Declined extends Exception {
+        private static final long serialVersionUID = 1L;
+        final int code = 5;
+
+        Declined(String message) {
+            super(message);
+        }
+    }
+
+    static class Lines extends AbstractList<String> {
+        private final List<String> items = List.of("pen");
+        final int discount;
+
+        Lines(int discount) {
+            this.discount = discount;
+        }
+
+        @Override
+        public String get(int index) {
+            return items.get(index);
+        }
+
+        @Override
+        public int size() {
+            return items.size();
+        }
+    }
+
+    static class Tags extends AbstractSet<String> {
+        private final List<String> items;
+        final String owner;
+
+        Tags(String owner, String... items) {
+            this.owner = owner;
+            this.items = List.of(items);
+        }
+
+        @Override
+        public Iterator<String> iterator() {
+            return items.iterator();
+        }
+
+        @Override
+        public int size() {
+            return items.size();
+        }
+    }
+
+    static class Upload {
+        int hash;
+
+        Upload(int hash) {
+            this.hash = hash;
+        }
+    }
+
+    static final class Code {
+        private final String text;
+        private int hash;
+
+        Code(String text, boolean hashed) {
+            this.text = text;
+            this.hash = hashed ? text.hashCode() : 0;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Code code && code.text.equals(text);
+        }
+
+        @Override
+        public int hashCode() {
+            if (hash == 0) {
+                hash = text.hashCode();
+            }
+            return hash;
+        }
+    }
+
+    record Cart(int id) {
+        class Line {
+            int cart() {
+                return id;
+            }
+        }
+    }
+
+    private static IntSupplier lambda(int amount, Object service) {
+        return () -> amount + service.toString().length();
+    }
+
+    private static IntSupplier anonymous(int amount, Object service) {
+        return new IntSupplier() {
+            @Override
+            public int getAsInt() {
+                return amount + service.toString().length();
+            }
+        };
+    }
+
     static class Person {
         final int age;
         final Set<Person> friends = new HashSet<>();
@@ -145,7 +267,39 @@ class KeyedArgumentsIT extends KeyedShop {
                         new Money(100, euro),
                         new Money(100, Currency.getInstance("JPY"))),
                 values("class", new Money(1, null), new Money(1, null), new Points(1, null)),
-                values("empty text", new Money(1, null), new Money(1, Optional.empty()), new Money(1, "")),
+                values("empty text", new Money(1, null), new Money(1, null), new Money(1, "")),
+                values("empty field", new Money(1, null), new Money(1, null), new Money(1, Optional.empty())),
+                values("empty list", new Money(1, List.of()), new Money(1, new ArrayList<>()), new Money(1, null)),
+                values(
+                        "empty element",
+                        List.of(Optional.empty()),
+                        List.of(Optional.empty()),
+                        Collections.singletonList(null)),
+                values("source", new Sourced(new Cart(1)), new Sourced(new Cart(1)), new Sourced(new Cart(2))),
+                values("publisher", new Sourced(new Upload(1)), new Sourced(new Upload(2)), new Sourced(1)),
+                values("number with a field", new Price("1.0"), new Price("1.00"), new Price("2")),
+                values("exception with a field", new Declined("a"), new Declined("a"), new Declined("b")),
+                values(
+                        "cause",
+                        new Exception("a", new Declined("a")),
+                        new Exception("a", new Declined("a")),
+                        new Exception("a", new Declined("b"))),
+                values("own list", new Lines(1), new Lines(1), new Lines(2)),
+                values("own set", new Tags("Ada", "a", "b"), new Tags("Ada", "b", "a"), new Tags("Bob", "a", "b")),
+                values("hash as data", new Upload(1), new Upload(1), new Upload(2)),
+                values("hash as a cache", new Code("a", false), new Code("a", true), new Code("b", true)),
+                values(
+                        "buffer",
+                        IntBuffer.wrap(new int[] {1}),
+                        IntBuffer.wrap(new int[] {0, 1}, 1, 1),
+                        IntBuffer.wrap(new int[] {2})),
+                values("inner class", new Cart(1).new Line(), new Cart(1).new Line(), new Cart(2).new Line()),
+                values("anonymous class", anonymous(1, new Upload(1)), anonymous(1, new Upload(2)), anonymous(2, "")),
+                values(
+                        "lambda in a field",
+                        new Money(1, lambda(1, new Upload(1))),
+                        new Money(1, lambda(1, new Upload(2))),
+                        new Money(1, lambda(2, new Upload(1)))),
                 values("number", new BigDecimal("1.0"), new BigDecimal("1.00"), new BigDecimal("1.01")),
                 values("number types", List.of(100, 2.0), List.of(new BigDecimal("100.0"), 2L), List.of(100, 2.5)),
                 values("not a number", Double.NaN, Double.NaN, Double.POSITIVE_INFINITY),
@@ -209,6 +363,13 @@ class KeyedArgumentsIT extends KeyedShop {
         compare(uninsured);
 
         assertThatThrownBy(() -> compare(new After.Parcel())).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void olderInstanceAcceptsTheKeyOfANewerOne() {
+        compare(new After.Order(1, 0, false, List.of(), Optional.empty()));
+
+        assertThat(compare(new Before.Order(1, 0))).isOne();
     }
 
     @Test

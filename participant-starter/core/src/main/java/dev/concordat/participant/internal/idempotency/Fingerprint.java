@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,12 +60,22 @@ final class Fingerprint {
     }
 
     boolean matches(StoredResults.Request stored) {
-        return stored.arguments().contains(hash)
-                || (stored.fields() != null
-                        && stored.arguments()
+        Set<String> fields = Set.copyOf(Objects.requireNonNullElse(stored.fields(), fieldNames));
+        return hasSameEmptyFields(fields)
+                && (stored.arguments().contains(hash)
+                        || stored.arguments()
                                 .contains(new ValueGraph(arguments, entities, false)
-                                        .withInitialValues(Set.copyOf(stored.fields()))
+                                        .withInitialValues(fields)
                                         .hash(field -> true)));
+    }
+
+    /** The hash omits both null and empty fields, so that a deployment can add one. In a field of both versions, they differ. */
+    private boolean hasSameEmptyFields(Set<String> stored) {
+        Set<String> own = Set.copyOf(fieldNames);
+        return own.stream()
+                .filter(stored::contains)
+                .map(name -> name + ValueGraph.EMPTY_MARK)
+                .allMatch(mark -> own.contains(mark) == stored.contains(mark));
     }
 
     /** Compares with the row of a running call or of an older starter. Arguments that the column cannot describe match. */

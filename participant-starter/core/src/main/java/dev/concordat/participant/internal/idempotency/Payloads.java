@@ -27,6 +27,9 @@ final class Payloads {
     private record Rule(String type, boolean inFirstFormat, Extractor extractor) {}
 
     private static final List<Rule> RULES = List.of(
+            new Rule("java.util.Optional", false, (type, value) -> ((Optional<?>) value)
+                    .map(Object.class::cast)
+                    .orElse(List.of())),
             new Rule("java.util.Optional", true, (type, value) -> ((Optional<?>) value).orElse(null)),
             new Rule(
                     AtomicReference.class.getName(),
@@ -84,14 +87,13 @@ final class Payloads {
                                     .filter(each -> each.getName().equals(rule.type()))
                                     .map(each -> new Match(rule, each)))
                             .toList(),
-                    type.isHidden()
-                            || types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
+                    types.stream().anyMatch(each -> IGNORED.stream().anyMatch(each.getName()::startsWith)));
         }
     };
 
     private Payloads() {}
 
-    /** Returns the part of a value that identifies a request, which may be the value itself; null if it has none, as with a lambda. */
+    /** Returns the part of a value that identifies a request, which may be the value itself; null if it has none. */
     static @Nullable Object of(Object value, boolean firstFormat) {
         Matches matches = MATCHES.get(value.getClass());
         for (Match match : matches.rules()) {

@@ -2,21 +2,31 @@ package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.internal.json.ValueComparison;
 import java.io.Serializable;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.net.InetAddress;
+import java.nio.Buffer;
 import java.nio.ByteBuffer;
+import java.nio.DoubleBuffer;
+import java.nio.FloatBuffer;
+import java.nio.IntBuffer;
+import java.nio.LongBuffer;
+import java.nio.ShortBuffer;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.TimeZone;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Describes the values in a {@link Fingerprint} that have no readable parts. */
 final class SimpleValues {
@@ -30,7 +40,7 @@ final class SimpleValues {
         @Override
         protected Boolean computeValue(Class<?> type) {
             LOG.warn(
-                    "An argument of a call with an idempotency key cannot be read without side effects, so a reused key is not"
+                    "An argument of a call with an idempotency key has state that cannot be compared, so a reused key is not"
                             + " detected by it. Pass its content or a checksum, or make the field transient, type={}",
                     type.getName());
             return true;
@@ -60,7 +70,7 @@ final class SimpleValues {
             warnOfSkipped(value.getClass().getInterfaces()[0]);
             return ABSENT;
         }
-        if (!ValueComparison.isJdkClass(value.getClass())) {
+        if (!ValueComparison.isJdkClass(value.getClass()) || (!firstFormat && value instanceof Throwable)) {
             return null;
         }
         String text = firstFormat ? textIfComparable(value) : text(value);
@@ -71,6 +81,9 @@ final class SimpleValues {
         // A parser chooses a number's type by its notation, so 2, 2.0 and 2.00 must agree.
         if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
             return new BigDecimal(number.toString()).stripTrailingZeros().toString();
+        }
+        if (value instanceof Buffer buffer) {
+            return Arrays.toString(remaining(buffer.duplicate()));
         }
         if (value instanceof InetAddress address) {
             return address.getHostAddress();
@@ -92,6 +105,20 @@ final class SimpleValues {
             warnOfSkipped(value.getClass());
         }
         return text;
+    }
+
+    /** The text of a buffer shows only its bounds. */
+    private static Object[] remaining(Buffer buffer) {
+        Method next = ClassUtils.getMethod(
+                Stream.of(IntBuffer.class, LongBuffer.class, ShortBuffer.class, FloatBuffer.class, DoubleBuffer.class)
+                        .filter(type -> type.isInstance(buffer))
+                        .findFirst()
+                        .orElseThrow(),
+                "get",
+                new Class<?>[0]);
+        return Stream.generate(() -> ReflectionUtils.invokeMethod(next, buffer))
+                .limit(buffer.remaining())
+                .toArray();
     }
 
     @SuppressWarnings("JavaUtilDate") // The text of a Date has no milliseconds and depends on the time zone.

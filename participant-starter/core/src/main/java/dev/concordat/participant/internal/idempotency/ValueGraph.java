@@ -1,13 +1,10 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.json.ValueComparison;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -21,9 +18,7 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEvent;
 import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The data of a call's arguments, with one node per object, so that hashing takes linear time. It reads fields, because getters have
@@ -31,12 +26,15 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ValueGraph {
 
+    static final String EMPTY_MARK = "=[]";
+
     private static final String EMPTY = Fingerprint.hash(Stream.empty());
     private static final Set<String> ZEROS = Set.of("=0", "=0.0", "=false", "=\0");
 
     /** How many references deep each object in a cycle is distinguished by its neighbours. */
     private static final int CYCLE_ROUNDS = 8;
 
+    private final List<@Nullable Object> arguments;
     private final Entities entities;
     private final boolean firstFormat;
     private final IdentityHashMap<Object, Node> known = new IdentityHashMap<>();
@@ -71,6 +69,7 @@ final class ValueGraph {
 
     /** See {@link Fingerprint} for the formats. */
     ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat) {
+        this.arguments = arguments;
         this.entities = entities;
         this.firstFormat = firstFormat;
         this.root = node(arguments);
@@ -94,14 +93,19 @@ final class ValueGraph {
         return hasNewEntity;
     }
 
-    /** Returns the names of all fields, whatever their values. */
+    /** Returns the names of all fields, and once more with {@link #EMPTY_MARK} if one is empty. Requires a preceding {@link #hash}. */
     List<String> fieldNames() {
         Set<String> names = new TreeSet<>();
         for (Node node : composites) {
-            node.parts.stream()
-                    .map(Part::field)
-                    .filter(Objects::nonNull)
-                    .forEach(field -> names.add(name(node, field)));
+            for (Part part : node.parts) {
+                if (part.field() != null) {
+                    String name = name(node, part.field());
+                    names.add(name);
+                    if (part.node().description.equals(EMPTY)) {
+                        names.add(name + EMPTY_MARK);
+                    }
+                }
+            }
         }
         return List.copyOf(names);
     }
@@ -157,6 +161,13 @@ final class ValueGraph {
         if (payload != value) {
             return node(payload);
         }
+        // A callback may differ between attempts, while a lambda inside an argument is part of the request.
+        if (value.getClass().isHidden() && (firstFormat || arguments.stream().anyMatch(each -> each == value))) {
+            if (value.getClass().getDeclaredFields().length > 0) {
+                SimpleValues.warnOfSkipped(value.getClass());
+            }
+            return node(null);
+        }
         String text = SimpleValues.describe(value, firstFormat);
         if (text != null) {
             return new Node(null, text);
@@ -166,7 +177,6 @@ final class ValueGraph {
         return node;
     }
 
-    @SuppressWarnings("JavaUtilDate") // Applications pass dates.
     private void addParts(Node node) {
         Object value = node.composite;
         if (value instanceof Map<?, ?> map) {
@@ -178,13 +188,9 @@ final class ValueGraph {
             elements.forEach(element -> add(node, null, element));
         } else if (ObjectUtils.isArray(value)) {
             Stream.of(ObjectUtils.toObjectArray(value)).forEach(element -> add(node, null, element));
-        } else if (value instanceof Date date && !firstFormat) {
-            // The fields of a subclass do not include the time.
-            add(node, null, date.getTime());
         }
-        if (value != null && (!isContainer(value) || (!firstFormat && ValueComparison.extendsJdkContainer(value)))) {
-            ReflectionUtils.doWithFields(value.getClass(), field -> add(node, field, field.get(value)), this::isData);
-        }
+        new ObjectState(entities, firstFormat)
+                .forEachPart(Objects.requireNonNull(value), (field, part) -> add(node, field, part));
     }
 
     private void add(Node node, @Nullable Field field, @Nullable Object value) {
@@ -196,15 +202,6 @@ final class ValueGraph {
                 || value instanceof Map.Entry
                 || value instanceof Collection
                 || value.getClass().isArray();
-    }
-
-    private boolean isData(Field field) {
-        boolean cache = Modifier.isTransient(field.getModifiers())
-                || (field.getType() == int.class
-                        && !Modifier.isFinal(field.getModifiers())
-                        && field.getName().matches("(?i)_?(cached)?hash(code)?"));
-        boolean creationTime = !firstFormat && field.getDeclaringClass() == ApplicationEvent.class;
-        return !cache && !creationTime && ValueComparison.holdsData(field);
     }
 
     private void sortPartsFirst() {
@@ -265,7 +262,8 @@ final class ValueGraph {
         }
         Object value = node.composite;
         if (value != null && !isContainer(value)) {
-            elements.add(value.getClass().getSimpleName());
+            // The name of a lambda's class differs between processes.
+            elements.add(value.getClass().isHidden() ? "" : value.getClass().getSimpleName());
         } else if (isUnordered(value)) {
             elements.sort(null);
         }

@@ -1,0 +1,148 @@
+package dev.concordat.participant.internal.idempotency;
+
+import dev.concordat.participant.internal.json.ValueComparison;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Date;
+import java.util.EventObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Lists the data that an object has besides its elements. See {@link Fingerprint} for the formats. */
+record ObjectState(Entities entities, boolean firstFormat) {
+
+    /** The fields of these libraries' collections are their storage, which differs for equal elements. */
+    private static final List<String> COLLECTION_LIBRARIES = List.of(
+            "com.fasterxml.",
+            "com.google.",
+            "io.vavr.",
+            "it.unimi.",
+            "kotlin.",
+            "kotlinx.",
+            "org.apache.",
+            "org.eclipse.",
+            "org.hibernate.",
+            "org.springframework.",
+            "tools.jackson.");
+
+    /** Passes each part to the consumer, with its field if it has a stable one. */
+    void forEachPart(Object owner, BiConsumer<@Nullable Field, @Nullable Object> parts) {
+        if (firstFormat && ValueGraph.isContainer(owner)) {
+            return;
+        }
+        if (!firstFormat) {
+            inherited(owner).forEach(part -> parts.accept(null, part));
+        }
+        ReflectionUtils.doWithFields(owner.getClass(), field -> {
+            if (!firstFormat && isCaptured(field)) {
+                Object value = field.get(owner);
+                if (isValue(value)) {
+                    parts.accept(null, value);
+                }
+            } else if (!Modifier.isTransient(field.getModifiers()) && ValueComparison.holdsData(field)) {
+                Object value = field.get(owner);
+                if (!isCachedHash(owner, field, value)
+                        && (firstFormat
+                                || !(field.getDeclaringClass() == ApplicationEvent.class
+                                        || isStorage(owner, field, value)))) {
+                    parts.accept(field, value);
+                }
+            }
+        });
+    }
+
+    /** Returns the state of a JDK class, whose fields are not accessible. */
+    @SuppressWarnings("JavaUtilDate") // Applications pass dates.
+    private List<@Nullable Object> inherited(Object owner) {
+        if (owner instanceof Date date) {
+            return Arrays.asList(date.getTime());
+        }
+        if (owner instanceof Calendar calendar) {
+            return Arrays.asList(calendar.getTimeInMillis());
+        }
+        if (owner instanceof BigDecimal number) {
+            return Arrays.asList(new BigDecimal(number.unscaledValue(), number.scale()));
+        }
+        if (owner instanceof Throwable failure) {
+            return Arrays.asList(failure.getMessage(), failure.getCause());
+        }
+        if (owner instanceof EventObject event) {
+            return Arrays.asList(isValue(event.getSource()) ? event.getSource() : null);
+        }
+        Class<?> base = owner.getClass();
+        while (!ValueComparison.isJdkClass(base)) {
+            base = Objects.requireNonNull(base.getSuperclass());
+        }
+        if (ValueGraph.isContainer(owner) || base == Object.class || base == Record.class || base == Number.class) {
+            return List.of();
+        }
+        if (owner instanceof Number number) {
+            return Arrays.asList(number.toString(), number.doubleValue());
+        }
+        SimpleValues.warnOfSkipped(owner.getClass());
+        return List.of();
+    }
+
+    /** Whether the field holds a variable or the enclosing instance of a lambda or an inner class. */
+    private static boolean isCaptured(Field field) {
+        return (field.getDeclaringClass().isHidden() || field.getName().matches("(this|val)\\$.+"))
+                && !Modifier.isStatic(field.getModifiers())
+                && !ValueComparison.isJdkClass(field.getDeclaringClass())
+                && field.trySetAccessible();
+    }
+
+    /** A captured object or the source of an event is often a service or a counter, whose state changes between attempts. */
+    private boolean isValue(@Nullable Object value) {
+        if (value == null) {
+            return true;
+        }
+        Class<?> type = value.getClass();
+        boolean comparable = (BeanUtils.isSimpleValueType(type)
+                        && !type.getName().startsWith("java.util.concurrent."))
+                || type == byte[].class
+                || entities.isEntity(value)
+                || (!AopUtils.isAopProxy(value)
+                        && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class);
+        if (!comparable) {
+            SimpleValues.warnOfSkipped(type);
+        }
+        return comparable;
+    }
+
+    /** {@code hashCode} is called only once the field is set, so it caches nothing. */
+    private boolean isCachedHash(Object owner, Field field, @Nullable Object value) {
+        return field.getType() == int.class
+                && !Modifier.isFinal(field.getModifiers())
+                && field.getName().matches("(?i)_?(cached)?hash(code)?")
+                && (firstFormat || Objects.equals(value, 0) || Objects.equals(value, owner.hashCode()));
+    }
+
+    /** An application's set or map may keep its elements in the order of their insertion. */
+    private static boolean isStorage(Object owner, Field field, @Nullable Object value) {
+        if (!ValueGraph.isContainer(owner) || ValueComparison.extendsJdkContainer(owner)) {
+            return false;
+        }
+        return COLLECTION_LIBRARIES.stream().anyMatch(field.getDeclaringClass().getName()::startsWith)
+                || ((owner instanceof Set || owner instanceof Map)
+                        && (field.getType().isArray() || size(value) == size(owner)));
+    }
+
+    private static int size(@Nullable Object value) {
+        return value instanceof Map<?, ?> map
+                ? map.size()
+                : value instanceof Collection<?> elements ? elements.size() : -1;
+    }
+}
