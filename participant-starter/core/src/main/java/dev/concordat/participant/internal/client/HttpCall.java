@@ -59,8 +59,7 @@ final class HttpCall {
         try {
             return receive(reader == null ? send(connect()) : reader, deadline);
         } catch (SocketTimeoutException silent) {
-            // Each pooled connection to a dead machine would cost another timeout.
-            pool.closeIdle(request.node());
+            distrustPool();
             throw silent;
         } finally {
             close();
@@ -83,12 +82,26 @@ final class HttpCall {
     private NodeResponse receive(ResponseReader from, long until) throws IOException {
         readDeadline = until;
         NodeResponse response = from.read();
-        NodeConnection reusable = response.keepAlive() && !response.isUnavailable() ? connection.getAndSet(null) : null;
+        boolean unavailable = response.isUnavailable();
+        if (unavailable) {
+            distrustPool();
+        }
+        NodeConnection reusable = response.keepAlive() && !unavailable ? connection.getAndSet(null) : null;
         if (reusable != null) {
             pool.release(reusable);
         }
         close();
         return response;
+    }
+
+    /**
+     * Closes the idle connections after a pooled one reached a faulty node, because each of them could cost another
+     * attempt. A new connection shows nothing about them: a TCP balancer may have sent it to another node.
+     */
+    private void distrustPool() {
+        if (!newConnection) {
+            pool.closeIdle(request.node());
+        }
     }
 
     /** Classifies a failure of this call. After the first byte, the node may have executed the request. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.ProblemType;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
@@ -24,7 +25,8 @@ record NodeResponse(int status, Map<String, String> headers, String body, boolea
     /** Whether the node cannot decide. Behind a TCP balancer, only a new connection can reach another node. */
     boolean isUnavailable() {
         return status == SERVICE_UNAVAILABLE
-                && ProblemBody.typeOf(header("Content-Type"), body).endsWith("/unavailable");
+                && ProblemType.slugOf(ProblemBody.typeOf(header("Content-Type"), body))
+                        .equals("unavailable");
     }
 
     RequestResult toResult(URI sender) {
