@@ -57,6 +57,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # A pod keeps its name when it loses its volume, but a node id is never reused.
+            - name: CONCORDAT_RAFT_RENEWNODEID
+              value: "true"
             - name: CONCORDAT_URL
               value: http://$(CONCORDAT_NODEID).concordat-nodes:8700
             - name: CONCORDAT_RAFT_ADDRESS

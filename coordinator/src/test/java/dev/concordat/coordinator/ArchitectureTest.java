@@ -341,6 +341,7 @@ class ArchitectureTest {
             .and(DescribedPredicate.not(simplyNamed(
                     "RatisLog",
                     "RaftOptions",
+                    "NodeIdRenewal",
                     "ClusterClock",
                     "LogStartException",
                     "BackupRestorer",

@@ -1,7 +1,10 @@
 package dev.concordat.coordinator.config;
 
+import dev.concordat.coordinator.cluster.ClusterName;
 import dev.concordat.coordinator.cluster.NodeAddress;
 import dev.concordat.coordinator.log.raft.ClusterClock;
+import dev.concordat.coordinator.log.raft.NodeIdRenewal;
+import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.rest.AwaitLimit;
 import dev.concordat.coordinator.rest.ClusterId;
@@ -13,6 +16,7 @@ import dev.concordat.protocol.internal.settings.SettingValues;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.InstantSource;
+import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -26,7 +30,7 @@ import org.springframework.core.env.Environment;
 
 /** Validates the properties once and provides each adapter with its part of them. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties(ConcordatProperties.class)
+@EnableConfigurationProperties({ConcordatProperties.class, NodeIdProperties.class})
 class NodeConfiguration {
 
     /** Runs before binding, whose errors would be less clear. */
@@ -42,9 +46,25 @@ class NodeConfiguration {
 
     @Bean
     NodeSettings nodeSettings(
-            ConcordatProperties properties, @Value("${server.address}") String serverAddress, ServerProperties server) {
-        return new SettingsReader(properties, Loopback.system())
+            ConcordatProperties properties,
+            NodeIdProperties nodeId,
+            ConfiguredSslBundles bundles,
+            @Value("${server.address}") String serverAddress,
+            ServerProperties server) {
+        NodeSettings settings = new SettingsReader(properties, Loopback.system())
                 .read(serverAddress, ConfiguredSslBundles.isClientAuthEnabled(server.getSsl()));
+        List<String> members = properties.raft().members();
+        if (!nodeId.renewNodeId() || members == null) {
+            return settings;
+        }
+        ClusterName name = new ClusterName(settings.cluster(), properties.raft().generation());
+        RaftOptions options = RaftOptions.of(
+                        settings.node(), name.logName(), settings.dataDir(), settings.members(), settings.joining())
+                .withTls(bundles.members());
+        return new NodeIdRenewal(options, RaftMembers.parse(members))
+                .renewedId()
+                .map(settings::joiningAs)
+                .orElse(settings);
     }
 
     @Bean

@@ -40,4 +40,29 @@ record NodeSettings(
     NodeSettings {
         members = List.copyOf(members);
     }
+
+    /** Returns the settings of a node that has this address and another id, and is no initial member. */
+    NodeSettings joiningAs(String id) {
+        List<RaftOptions.Member> self = members.stream()
+                .filter(member -> member.node().equals(node))
+                .map(member -> new RaftOptions.Member(id, member.host(), member.port()))
+                .toList();
+        return new NodeSettings(
+                id,
+                cluster,
+                dataDir,
+                minFreeBytes,
+                url,
+                self,
+                electionTimeout,
+                true,
+                policy,
+                maxSagaLifetime,
+                maxLockTtl,
+                awaitLimit,
+                allowedUrls,
+                accessRules,
+                rateLimit,
+                participantToken);
+    }
 }

@@ -69,12 +69,16 @@ final class RaftMembers {
         return new InitialMembers(node, List.of(self), false);
     }
 
-    private InitialMembers multiNode(List<String> list) {
-        List<RaftOptions.Member> members = list.stream()
+    static List<RaftOptions.Member> parse(List<String> list) {
+        return list.stream()
                 .flatMap(SEPARATOR::splitAsStream)
                 .filter(entry -> !entry.isEmpty())
                 .map(RaftMembers::entry)
                 .toList();
+    }
+
+    private InitialMembers multiNode(List<String> list) {
+        List<RaftOptions.Member> members = parse(list);
         if (members.isEmpty()) {
             throw new InvalidConfigurationException(
                     MEMBERS, "it is empty", "List all voters, or leave it out for a cluster of one");

@@ -78,8 +78,14 @@ final class RunningNode implements AutoCloseable {
 
     /** Starts a node that responds but may not be ready. */
     static RunningNode startUnready(Path directory, String... arguments) {
+        return startUnready(0, directory, arguments);
+    }
+
+    static RunningNode startUnready(int port, Path directory, String... arguments) {
         List<String> all = new ArrayList<>(List.of(
-                "--server.port=0", "--concordat.data-dir=" + directory, "--spring.autoconfigure.exclude=" + STARTER));
+                "--server.port=" + port,
+                "--concordat.data-dir=" + directory,
+                "--spring.autoconfigure.exclude=" + STARTER));
         all.addAll(List.of(arguments));
         SpringApplication application = new SpringApplication(CoordinatorApplication.class);
         application.setInitializers(application.getInitializers().stream()

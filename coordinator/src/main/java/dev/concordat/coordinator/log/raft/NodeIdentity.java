@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 
@@ -95,6 +96,11 @@ final class NodeIdentity {
     /** Whether a node has been started with this directory before, or a restore created it. */
     boolean hasParticipated() throws IOException {
         return Files.exists(options.raftDir()) || (Files.exists(file) && isFlagSet(JOINED));
+    }
+
+    /** Returns the id of the node that the directory belongs to; empty if it is new. */
+    Optional<String> storedNode() throws IOException {
+        return Files.exists(file) ? Optional.of(read().getProperty(NODE, "")) : Optional.empty();
     }
 
     /** Records that the node participates from now on. */

@@ -70,6 +70,16 @@ final class RaftAdminClient implements AutoCloseable {
         return Optional.empty();
     }
 
+    /** Whether the peer, leader or not, has the given node among its voters. */
+    boolean listsVoter(RaftPeer peer, String node) throws IOException {
+        RaftClientReply reply = send(peer, new GroupInfoRequest(client, peer.getId(), group, EntrySender.newCallId()));
+        if (reply instanceof GroupInfoReply info && info.getConf().isPresent()) {
+            return info.getConf().get().getPeersList().stream()
+                    .anyMatch(voter -> voter.getId().toStringUtf8().equals(node));
+        }
+        throw new IOException(peer.getId() + " returned no members");
+    }
+
     /** Whether the peer, leader or not, has applied an entry in which the given node announced itself. */
     boolean knowsNode(RaftPeer peer, String node) throws IOException {
         return queryFlag(peer, node);
