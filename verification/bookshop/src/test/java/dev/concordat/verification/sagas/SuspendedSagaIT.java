@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
@@ -236,6 +237,40 @@ class SuspendedSagaIT {
 
         agency.resume(trip, id, "read");
         await().atMost(LIMIT).until(this::isFree);
+    }
+
+    /** The renewals of another lock are the clock: a running transaction keeps the timed lock that it has released. */
+    @Test
+    void suspendedSagaCausesNoRequestsButInquiries() throws IOException {
+        Map<String, String> settings = settings("turn-quiet");
+        String clock = "clock-" + UUID.randomUUID();
+        try (RecordingProxy proxy = new RecordingProxy(SharedServers.shared().coordinator())) {
+            settings.put("concordat.coordinator.urls", proxy.url());
+            try (ConfigurableApplicationContext quiet = start(settings)) {
+                GlobalTransactionTemplate template = quiet.getBean(GlobalTransactionTemplate.class);
+                DistributedLocks timed = quiet.getBean(DistributedLocks.class);
+                String id = template.execute(SAGA.withTimeout(Duration.ofDays(7)), saga -> {
+                    timed.tryAcquire(trip, LIMIT).orElseThrow().close();
+                    return quiet.getBean(Agency.class).begin(trip, "a, suspend");
+                });
+                LongSupplier requests = () -> proxy.count(id) + proxy.count(trip);
+                assertThat(requests.getAsLong()).isPositive();
+
+                template.execute(GlobalTransactionOptions.DEFAULTS.withTimeout(LIMIT.multipliedBy(2)), running -> {
+                    timed.tryAcquire(clock, LIMIT).orElseThrow().close();
+                    await().atMost(LIMIT).until(() -> {
+                        long before = requests.getAsLong();
+                        long ticks = proxy.count(clock);
+                        await().atMost(LIMIT).until(() -> proxy.count(clock) >= ticks + 3);
+                        return requests.getAsLong() == before;
+                    });
+                    return true;
+                });
+
+                template.execute(resume(id), saga -> true);
+                awaitConfirmed("a");
+            }
+        }
     }
 
     private String lockAndRun(String scripts) {

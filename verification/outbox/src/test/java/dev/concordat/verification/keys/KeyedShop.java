@@ -6,6 +6,8 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.Positive;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -31,6 +33,7 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.validation.annotation.Validated;
 
 /** The one application context of the tests in this package. */
 @SpringBootTest(classes = KeyedShop.Application.class)
@@ -84,7 +87,7 @@ abstract class KeyedShop {
 
     @SpringBootConfiguration
     @EnableAutoConfiguration
-    @Import({Calls.class, Statements.class})
+    @Import({Calls.class, Statements.class, Approvals.class})
     static class Application {
         @Bean
         HibernatePropertiesCustomizer inspector(Statements statements) {
@@ -167,6 +170,21 @@ abstract class KeyedShop {
         @GlobalTransactional(idempotencyKey = "#id")
         public <T> void listen(String id, T source, Listener<T> listener) throws Exception {
             listener.on(source);
+        }
+    }
+
+    record Approval(@Positive int cents) {}
+
+    @Validated
+    static class Approvals {
+        @GlobalTransactional(resume = "#saga")
+        public int approve(String saga, @Valid Approval approval) {
+            return approval.cents();
+        }
+
+        @GlobalTransactional(resume = "#saga", idempotencyKey = "#saga")
+        public int approveOnce(String saga, @Valid Approval approval) {
+            return approval.cents();
         }
     }
 
