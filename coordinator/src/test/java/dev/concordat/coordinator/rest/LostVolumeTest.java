@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the procedure of deployment.md for a pod that has lost its volume. */
-@Tag("long")
+@Tag("exhaustive")
 @Timeout(600)
 class LostVolumeTest {
 
@@ -39,7 +39,7 @@ class LostVolumeTest {
                     pods.node(0),
                     "POST",
                     transaction + "/commit",
-                    "{\"await\":\"decision\",\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"read-only\"}]}");
+                    "{\"await\":\"decision\",\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\"}]}");
             pods.stop(0);
             pods.start(0, "a").awaitReadiness(200);
             assertThat(members(pods.node(0))).containsExactlyInAnyOrder("concordat-0", "concordat-1", "concordat-2");
@@ -61,8 +61,8 @@ class LostVolumeTest {
 
             assertThat(members(pods.node(2))).containsExactlyInAnyOrder("concordat-0", second, third);
             pods.stop(0);
-            assertThat(send(pods.node(2), "GET", transaction, null).text("status"))
-                    .isEqualTo("committed");
+            assertThat(send(pods.node(2), "GET", transaction, null).text("decision"))
+                    .isEqualTo("commit");
         }
     }
 
