@@ -3,7 +3,6 @@ package dev.concordat.verification.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionAbortedException;
@@ -398,7 +397,6 @@ abstract class IdempotencyCases {
     @ParameterizedTest
     @EnumSource(names = {"ON_RETURN", "ON_REQUEST"})
     void failureAfterOnlyAQueryLeavesTheKeyFree(Prepare prepare) {
-        assumeTrue(prepare == Prepare.ON_RETURN || this instanceof PostgresIdempotencyIT);
         Runnable query = () -> jdbc.queryForList("select count(*) from payments where request = ?", key);
         Runnable write = () -> jdbc.update("insert into payments values (?, 1)", key);
 

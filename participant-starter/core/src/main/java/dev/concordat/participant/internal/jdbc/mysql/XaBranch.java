@@ -50,6 +50,7 @@ final class XaBranch implements OpenBranch {
     private final Set<String> queries = new HashSet<>();
     private boolean used;
     private boolean unwrapped;
+    private boolean hasText;
     private boolean likelyReadOnly = true;
     private @Nullable SQLException rolledBackBy;
 
@@ -124,8 +125,10 @@ final class XaBranch implements OpenBranch {
     @Override
     public void inspectSql(@Nullable String sql) throws SQLException {
         requireNotRolledBack();
+        hasText = sql != null;
         if (sql == null) {
-            likelyReadOnly = false;
+            // A conversation enlists before a statement has its text, and cannot be unwrapped.
+            likelyReadOnly &= conversation.unmark().isPresent();
             return;
         }
         MySqlTraits traits = driver.rules().traits(sql);
@@ -151,6 +154,8 @@ final class XaBranch implements OpenBranch {
     @Override
     public void beforeStatement(Statement statement) {
         used = true;
+        // An updatable result set writes without a text.
+        likelyReadOnly &= hasText;
     }
 
     @Override
