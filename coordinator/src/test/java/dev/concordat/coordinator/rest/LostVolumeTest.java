@@ -78,8 +78,9 @@ class LostVolumeTest {
                 .substring("node=".length());
         assertThat(id).startsWith(name + "-");
         String body =
-                "{\"raftAddress\":\"%1$s.concordat-nodes:8800\",\"url\":\"http://%1$s.concordat-nodes:8700\",\"role\":\"voter\"}";
-        send(pods.node(0), "PUT", "/v1/cluster/members/" + id, pods.localize(body.formatted(name)));
+                "{\"raftAddress\":\"%1$s.concordat-nodes:8800\",\"url\":\"http://%1$s.concordat-nodes:8700\",\"role\":\"voter\"}"
+                        .formatted(name);
+        send(pods.node(0), "PUT", "/v1/cluster/members/" + id, pods.localize(body));
         replacement.awaitReadiness(200);
         return id;
     }
