@@ -67,10 +67,17 @@ public final class PoolInternals {
         }
     }
 
-    /** Tomcat's pool unwraps to its own class, although {@code isWrapperFor} denies it. */
+    /**
+     * Tomcat's pool unwraps to its own class, although {@code isWrapperFor} denies it. Some other wrappers return their
+     * target whatever type is requested.
+     */
     private static @Nullable Object tomcatConnection(Connection connection) {
+        if (TOMCAT == null) {
+            return null;
+        }
         try {
-            return TOMCAT == null ? null : connection.unwrap(TOMCAT);
+            Object unwrapped = connection.unwrap(TOMCAT);
+            return TOMCAT.isInstance(unwrapped) ? unwrapped : null;
         } catch (SQLException anotherPool) {
             return null;
         }
