@@ -40,7 +40,7 @@ class ReleasedVersionsIT {
     private static final String SINGLE_CLUSTER_RELEASE = "ed79d6b0";
 
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "f755560d").split(","));
+        return Stream.of(System.getProperty("releases", "fd425c5c").split(","));
     }
 
     @ParameterizedTest

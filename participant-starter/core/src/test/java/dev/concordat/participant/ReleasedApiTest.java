@@ -31,6 +31,8 @@ class ReleasedApiTest {
 
     private static final Path RELEASED = Path.of("src/test/resources/released-api.txt");
     private static final Pattern OWN_TYPE = Pattern.compile("dev\\.concordat\\.[\\w.]+");
+    private static final Pattern STARTER =
+            Pattern.compile("dev\\.concordat\\.participant\\.(?!internal\\.)(\\w+\\.)?[A-Z]\\w*");
     private static final Pattern PROTOCOL = Pattern.compile("dev\\.concordat\\.protocol\\.[A-Z]\\w*");
 
     @BeforeAll
@@ -103,8 +105,7 @@ class ReleasedApiTest {
     }
 
     private static boolean isApi(String type) {
-        return PROTOCOL.matcher(type).matches()
-                || ArchitectureTest.API.contains(type.replace(ArchitectureTest.BASE + ".", ""));
+        return PROTOCOL.matcher(type).matches() || STARTER.matcher(type).matches();
     }
 
     /** The class path of the tests without Concordat's own classes. */
