@@ -93,7 +93,7 @@ public final class FencePurge implements PurgedTable<Branch> {
             grantLogged = true;
             LOG.warn(
                     "Could not purge the fence table: this role may not delete rows, so the table grows without limit."
-                            + " Run {}, or set concordat.participant.fence-retention=off",
+                            + " Run the grant, or set concordat.participant.fence-retention=off, grant={}",
                     grant.get());
         }
     }
