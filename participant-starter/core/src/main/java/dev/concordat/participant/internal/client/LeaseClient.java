@@ -10,7 +10,10 @@ import dev.concordat.protocol.internal.json.JsonValue;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,10 +49,14 @@ public final class LeaseClient {
         // Prefer the leader: any node can serve a request, but the leader does not have to forward it.
         transport.preferLeader(body.path("leader").asString(""));
         String clusterMismatch = clusterMismatch(cluster, body.path("cluster").asString(cluster));
-        Duration closedFor = duration(body.path("closedFor").asString(""));
-        return clusterMismatch == null && body.hasNonNull("channel")
-                ? new LeaseReply(null, closedFor, LeaseReply.Kind.POLLING)
-                : new LeaseReply(clusterMismatch, closedFor);
+        if (clusterMismatch != null) {
+            return LeaseReply.failed(clusterMismatch, LeaseReply.Kind.REFUSED);
+        }
+        return new LeaseReply(
+                null,
+                parse(body.path("closedFor"), Duration::parse).orElse(Duration.ZERO),
+                body.hasNonNull("channel") ? LeaseReply.Kind.POLLING : LeaseReply.Kind.CALLBACKS,
+                parse(body.path("expiresAt"), Instant::parse).orElse(null));
     }
 
     private static LeaseReply refusal(DecisionResponse problem) {
@@ -82,12 +89,14 @@ public final class LeaseClient {
                         + "': set concordat.cluster-id to the same value on both sides";
     }
 
-    private static Duration duration(String text) {
+    private static <T> Optional<T> parse(JsonValue value, Function<String, T> parser) {
         try {
-            return text.isEmpty() ? Duration.ZERO : Duration.parse(text);
+            return Optional.of(value.asString(""))
+                    .filter(text -> !text.isEmpty())
+                    .map(parser);
         } catch (DateTimeParseException e) {
-            LOG.debug("A coordinator returned a malformed duration", e);
-            return Duration.ZERO;
+            LOG.debug("A coordinator returned a malformed time", e);
+            return Optional.empty();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problem why the coordinators cannot deliver to the instance; null if they can
  * @param closedFor how long they make no new decisions because they were restored from a backup; normally zero
+ * @param expiresAt the end of the lease in the cluster's time, if known
  */
-public record LeaseReply(@Nullable String problem, Duration closedFor, Kind kind) {
+public record LeaseReply(
+        @Nullable String problem,
+        Duration closedFor,
+        Kind kind,
+        @Nullable Instant expiresAt) {
 
     /** How the coordinators handled the request. */
     public enum Kind {
@@ -27,12 +33,7 @@ public record LeaseReply(@Nullable String problem, Duration closedFor, Kind kind
         UNREACHABLE
     }
 
-    /** Creates the reply to an instance that was registered for callbacks, or whose request failed for this reason. */
-    public LeaseReply(@Nullable String problem, Duration closedFor) {
-        this(problem, closedFor, problem == null ? Kind.CALLBACKS : Kind.REFUSED);
-    }
-
     static LeaseReply failed(String problem, Kind kind) {
-        return new LeaseReply(problem, Duration.ZERO, kind);
+        return new LeaseReply(problem, Duration.ZERO, kind, null);
     }
 }

@@ -1,9 +1,11 @@
 package dev.concordat.participant.internal.recovery;
 
+import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,11 @@ public final class ClusterContact {
 
     /** No new decision is ever made for a transaction created at or before this time. */
     private volatile Instant restoreCutoff = Instant.MIN;
+
+    private volatile @Nullable ClockReading clusterTime;
+
+    /** The cluster's log time was at least {@code millis} when the monotonic clock showed {@code nanos}. */
+    private record ClockReading(long millis, long nanos) {}
 
     private sealed interface State {}
 
@@ -74,6 +81,11 @@ public final class ClusterContact {
         state = new Rejected(reason);
     }
 
+    /** Records the log time of a registration that has just been confirmed. */
+    void onClusterTime(Instant time) {
+        clusterTime = new ClockReading(time.toEpochMilli(), nanoClock.getAsLong());
+    }
+
     /** Records that the coordinators know this instance. */
     void onRegistered(Duration closedFor) {
         if (isPositive(closedFor)) {
@@ -101,10 +113,27 @@ public final class ClusterContact {
      */
     public @Nullable String refusal(TransactionId transaction) {
         String refusal = refusal();
+        if (refusal == null && isFromTheFuture(transaction)) {
+            // The monotonic clock pauses while a machine is suspended, so only a new reading counts.
+            leaseRenewal.run();
+            if (isFromTheFuture(transaction)) {
+                return "the transaction's id was created at " + transaction.createdAt()
+                        + ", more than 5 minutes ahead of"
+                        + " the coordinators. Correct the clock of the service that began it, or theirs";
+            }
+        }
         return refusal == null && !transaction.createdAt().isAfter(restoreCutoff)
                 ? "the coordinators were restored from a backup, and this transaction"
                         + " began before they resumed deciding; start a new transaction"
                 : refusal;
+    }
+
+    /** The coordinators neither commit nor abort such a transaction, so its branches would keep their locks until its time. */
+    private boolean isFromTheFuture(TransactionId transaction) {
+        ClockReading reading = clusterTime;
+        return reading != null
+                && transaction.createdAtMillis() - Limits.MAX_AHEAD.toMillis()
+                        > reading.millis() + TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - reading.nanos());
     }
 
     /** Returns the reason why no branch should begin now, or null if one may. */

@@ -171,6 +171,9 @@ public final class Lease {
                     terms.mayGetUrl() ? null : NO_DELIVERY_MESSAGE));
             return;
         }
+        if (reply.expiresAt() != null && request.ttl() != null) {
+            contact.onClusterTime(reply.expiresAt().minus(request.ttl()));
+        }
         if (reply.problem() == null) {
             contact.onRegistered(reply.closedFor());
         } else if (reply.kind() == Kind.CONFLICT) {

@@ -99,13 +99,24 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         Found found;
         do {
             found = findActive(id);
-            Optional<Claim> claim = tryClaim(id, found, timeout);
+            Optional<Claim> claim = isOverdue(found) ? Optional.empty() : tryClaim(id, found, timeout);
             if (claim.isPresent()) {
                 return claim.get();
             }
         } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
+        if (isOverdue(found)) {
+            throw notResumed(
+                    id,
+                    State.UNAVAILABLE,
+                    "its deadline has passed by this machine's clock, but not by the coordinators'. Correct the clock");
+        }
         abortIfTimedOut(id, found);
         throw notResumed(id, State.RUNNING, "another request is running in it. Retry later");
+    }
+
+    /** Running in such a saga would abort it. Only the coordinators may do that, because this machine's clock can be wrong. */
+    private static boolean isOverdue(Found found) {
+        return Instant.parse(found.view().path("deadline").asString("")).isBefore(Instant.now());
     }
 
     private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {

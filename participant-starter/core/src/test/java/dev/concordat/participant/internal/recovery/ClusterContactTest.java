@@ -24,6 +24,28 @@ class ClusterContactTest {
     }
 
     @Test
+    void rejectsATransactionThatTheCoordinatorsCouldNotAbort() {
+        contact.onClusterTime(wall);
+        advance(600);
+
+        assertThat(contact.refusal(createdIn(300))).isNull();
+        assertThat(contact.refusal(createdIn(301))).contains("Correct the clock");
+    }
+
+    @Test
+    void readsTheClustersTimeAgainAfterTheMachineWasSuspended() {
+        contact.onClusterTime(wall);
+        contact.setRenewal(() -> contact.onClusterTime(wall));
+        wall = wall.plusSeconds(7_200);
+
+        assertThat(contact.refusal(createdIn(0))).isNull();
+    }
+
+    private TransactionId createdIn(long seconds) {
+        return TransactionId.of(wall.plusSeconds(seconds).toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
+    }
+
+    @Test
     void toleratesAShortOutage() {
         contact.onRegistered(Duration.ZERO);
         contact.onUnreachable();
