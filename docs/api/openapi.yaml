@@ -149,6 +149,39 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/cluster/rewind:
+    post:
+      tags:
+      - Operators
+      summary: Move log time back to the corrected clock
+      description: "Has no effect unless log time is ahead. Forgotten transactions\
+        \ stay forgotten, and fencing tokens do not fall."
+      operationId: rewindTime
+      parameters:
+      - name: reason
+        in: query
+        required: false
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RewindRequest"
+        required: true
+      responses:
+        "200":
+          description: log time is not ahead
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RewindView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/cluster/snapshots:
     post:
       tags:
@@ -2046,6 +2079,37 @@ components:
         snapshotIndex:
           type: integer
           format: int64
+    RewindRequest:
+      type: object
+      properties:
+        now:
+          type: string
+          format: date-time
+        wrongFor:
+          type: string
+          format: duration
+        margin:
+          type: string
+          format: duration
+    ClosedPeriodView:
+      type: object
+      properties:
+        from:
+          type: string
+          format: date-time
+        until:
+          type: string
+          format: date-time
+    RewindView:
+      type: object
+      properties:
+        logTime:
+          type: string
+          format: date-time
+        closed:
+          type: array
+          items:
+            $ref: "#/components/schemas/ClosedPeriodView"
     LeaderRequest:
       type: object
       properties:

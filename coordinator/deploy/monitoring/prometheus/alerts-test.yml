@@ -208,6 +208,26 @@ tests:
       - eval_time: 2m
         alertname: ConcordatClockSkewed
         exp_alerts: []
+  - name: ConcordatLogTimeAhead is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_log_time_ahead_seconds{job="concordat-coordinator",instance="n1"}', values: '90x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatLogTimeAhead
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, instance: n1, severity: critical}
+            exp_annotations:
+              summary: 'Log time on n1 is 1m 30s ahead of the clocks'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#log-time-is-ahead
+  - name: ConcordatLogTimeAhead is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_log_time_ahead_seconds{job="concordat-coordinator",instance="n1"}', values: '2x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatLogTimeAhead
+        exp_alerts: []
   - name: ConcordatDiskNearlyFull is raised
     interval: 5s
     input_series:

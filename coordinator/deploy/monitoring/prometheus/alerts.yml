@@ -84,6 +84,14 @@ groups:
           summary: 'The clock of {{ $labels.instance }} differs from the majority by {{ $value | humanizeDuration }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-clock-is-wrong
 
+      - alert: ConcordatLogTimeAhead
+        expr: concordat_log_time_ahead_seconds > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Log time on {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of the clocks'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#log-time-is-ahead
+
       - alert: ConcordatHistoryLagging
         expr: max by (job) (concordat_history_lag) > 120
         for: 1m

@@ -19,6 +19,7 @@ const WORDS = {
   'release-lock': deed => `released lock ${deed.subject}`,
   backup: () => 'took a backup',
   'hand-over': deed => `let ${deed.subject} lead`,
+  'rewind-time': deed => `moved log time back from ${deed.subject}`,
   'remove-member': deed => `removed ${deed.subject}`,
   'seat-voter': deed => `made ${deed.subject} a voting member`,
   'seat-standby': deed => `made ${deed.subject} a standby`,

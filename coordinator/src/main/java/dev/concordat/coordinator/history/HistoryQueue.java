@@ -85,6 +85,8 @@ public final class HistoryQueue implements LogObserver {
 
     @Override
     public synchronized void onApplied(long index, List<Effect> effects, CoordinatorState after) {
+        // After a rewind of log time, the stored position is in the future. A catch-up resets it.
+        overflowed |= isLeader && after.now().isBefore(latest.now());
         latest = after;
         for (Effect effect : effects) {
             if (effect instanceof Effect.Completed completed) {

@@ -39,4 +39,7 @@ interface HistoryStore {
      * @param until the time from which the state retains every transaction
      */
     void recordGap(@Nullable LogTime written, GapView gap, LogTime until);
+
+    /** Moves the position back from {@code written}. Does nothing if another writer has changed it meanwhile. */
+    void resetPosition(LogTime written, LogTime until);
 }

@@ -96,8 +96,9 @@ final class HistoryWriter {
             store.recordGap(written, new GapView(lostFrom, retainedSince.instant()), retainedSince);
             written = retainedSince;
         }
-        // A restored cluster may be behind the position that the lost cluster wrote.
-        LogTime since = LogTime.min(written, state.now());
+        // A position in the future is from before a restore or a rewind of log time, so it proves nothing.
+        boolean isInFuture = state.now().isBefore(written);
+        LogTime since = isInFuture ? retainedSince : written;
         Iterator<Finished> finished = state.table().finishedSince(since).iterator();
         while (finished.hasNext()) {
             List<Finished> batch = new ArrayList<>();
@@ -105,6 +106,9 @@ final class HistoryWriter {
                 batch.add(finished.next());
             }
             store.write(batch, since);
+        }
+        if (isInFuture) {
+            store.resetPosition(written, state.now());
         }
         store.write(List.of(), state.now());
         writtenUntil = state.now();

@@ -104,6 +104,13 @@ final class PostgresHistoryStore implements HistoryStore {
     }
 
     @Override
+    public void resetPosition(LogTime written, LogTime until) {
+        database.sql("update history_feed set written_until = ? where cluster = ? and written_until = ?")
+                .params(until.millis(), settings.cluster(), written.millis())
+                .update();
+    }
+
+    @Override
     public void write(List<? extends Decided> transactions, LogTime until) {
         // The statement rejects duplicate ids, so keep the later state of each transaction.
         TreeMap<String, HistoryRow> rows = new TreeMap<>();

@@ -50,6 +50,7 @@ final class CommandDecoder {
             case RECORD_ACTION -> decode(from.getRecordAction());
             case WRITE_DOCUMENT -> DocumentCodec.decode(from.getWriteDocument());
             case LOCKING -> LockCommandCodec.decode(from.getLocking());
+            case REWIND_TIME -> RewindCodec.decode(from.getRewindTime());
             case ADVANCE_TIME -> new Command.AdvanceTime();
             case KIND_NOT_SET -> throw ValueCodec.unknown("kind of a command");
         };

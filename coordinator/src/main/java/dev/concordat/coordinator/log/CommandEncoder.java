@@ -39,6 +39,7 @@ final class CommandEncoder {
             case Command.RecordAction typed -> builder.setRecordAction(encode(typed));
             case Command.WriteDocument typed -> builder.setWriteDocument(DocumentCodec.encode(typed));
             case Command.Locking typed -> builder.setLocking(LockCommandCodec.encode(typed));
+            case Command.RewindTime typed -> builder.setRewindTime(RewindCodec.encode(typed));
             case Command.AdvanceTime typed -> builder.setAdvanceTime(CommandRecord.AdvanceTime.getDefaultInstance());
         }
         return builder.build();

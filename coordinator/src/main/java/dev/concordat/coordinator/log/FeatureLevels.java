@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
  * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}. Level 7 has
  * the same formats, and changes the rules for locks and for the owner of a transaction. Level 8: sagas and documents.
- * Level 9: the turns of a saga.
+ * Level 9: the turns of a saga, and the rewind of log time.
  */
 public final class FeatureLevels {
 
@@ -32,6 +32,7 @@ public final class FeatureLevels {
     private static final int SAGAS = 8;
     private static final int DOCUMENTS = 8;
     private static final int TURNS = 9;
+    private static final int REWIND = 9;
     private static final int NEWEST = 9;
 
     private FeatureLevels() {}
@@ -140,6 +141,7 @@ public final class FeatureLevels {
             case Command.RaiseLevel other -> FIRST;
             case Command.Locking locking -> LOCKS;
             case Command.WriteDocument write -> DOCUMENTS;
+            case Command.RewindTime rewind -> REWIND;
             case Command.AdvanceTime other -> FIRST;
         };
     }

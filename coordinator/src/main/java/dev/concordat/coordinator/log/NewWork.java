@@ -69,6 +69,7 @@ public final class NewWork {
             case Command.ForgetNode other -> false;
             case Command.RaiseLevel other -> false;
             case Command.RecordAction other -> false;
+            case Command.RewindTime other -> false;
             case Command.AdvanceTime other -> false;
         };
     }

@@ -132,7 +132,8 @@ public final class SnapshotCodec {
                         verify(record.getTrailer(), records, checksum);
                         return restore(header, transactions, summaries, instances, outages, nodes)
                                 .withRestoredLocks(locks.table())
-                                .withDocuments(documents);
+                                .withDocuments(documents)
+                                .withClosed(ValueCodec.mapAll(header.getClosedList(), RewindCodec::decode));
                     }
                     case HEADER, KIND_NOT_SET -> throw ValueCodec.unknown("record in a snapshot");
                 }
@@ -152,6 +153,7 @@ public final class SnapshotCodec {
                 .setNowMillis(state.now().millis())
                 .setHorizonMillis(state.horizon().millis())
                 .setLostUntilMillis(state.table().lostUntil().millis())
+                .addAllClosed(ValueCodec.mapAll(state.closed(), RewindCodec::encode))
                 .build();
     }
 

@@ -84,6 +84,9 @@ final class CoordinatorMeters implements AppliedListener {
                 CoordinatorMetric.UNREACHABLE,
                 () -> log.applied().directory().outages().size());
         gauge(CoordinatorMetric.FEATURE_LEVEL, () -> log.applied().nodes().level());
+        gauge(
+                CoordinatorMetric.LOG_TIME_AHEAD,
+                () -> Math.max(0, log.applied().now().millis() - clock.millis()) / 1000.0);
     }
 
     private int suspendedSagas() {

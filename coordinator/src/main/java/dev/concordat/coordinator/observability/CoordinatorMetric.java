@@ -96,6 +96,10 @@ public enum CoordinatorMetric implements MeterDocumentation {
             "concordat.clock.skew.seconds",
             Meter.Type.GAUGE,
             "How far this node's system clock is ahead of the majority's time; negative if it is behind"),
+    LOG_TIME_AHEAD(
+            "concordat.log.time.ahead.seconds",
+            Meter.Type.GAUGE,
+            "How far log time is ahead of the majority's time; zero if it is not"),
     DISK_FREE("concordat.disk.free", Meter.Type.GAUGE, "Bytes free for this node's log; -1 before the first check"),
     DISK_FLOOR(
             "concordat.disk.floor",

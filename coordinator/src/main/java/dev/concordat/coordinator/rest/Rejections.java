@@ -56,7 +56,8 @@ final class Rejections {
                 Problem.OUTCOME_FORGOTTEN
                         .because("The transaction is older than max-lifetime and no longer known, which implies neither"
                                 + " commit nor abort: check the history, if one is kept, or else the data of its"
-                                + " participants.")
+                                + " participants. If the transaction is new, a clock is or was wrong: see \"Clocks\" in the"
+                                + " operations guide.")
                         .withTransaction(forgotten.transaction());
             case Rejection.OutcomeLost lost ->
                 Problem.OUTCOME_FORGOTTEN

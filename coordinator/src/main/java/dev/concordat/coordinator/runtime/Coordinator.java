@@ -294,6 +294,17 @@ public final class Coordinator {
         }
     }
 
+    /**
+     * Moves log time back, and returns the state afterwards.
+     *
+     * @throws LevelTooLowException if not every node supports that
+     */
+    public CoordinatorState rewind(Command.RewindTime command) {
+        requireLevel("Rewinding log time", FeatureLevels.neededBy(command));
+        log.apply(command);
+        return log.read();
+    }
+
     public Reply resolve(TransactionId id, BranchId branch, Resolution resolution) {
         return log.apply(new Command.Resolve(id, branch, resolution));
     }
@@ -310,9 +321,12 @@ public final class Coordinator {
     }
 
     private void requireSagas() {
-        if (!isActive(FeatureLevels.neededBySagas())) {
-            throw LevelTooLowException.of(
-                    "A saga", FeatureLevels.neededBySagas(), log.applied().nodes());
+        requireLevel("A saga", FeatureLevels.neededBySagas());
+    }
+
+    private void requireLevel(String feature, int level) {
+        if (!isActive(level)) {
+            throw LevelTooLowException.of(feature, level, log.applied().nodes());
         }
     }
 

@@ -263,4 +263,26 @@ public sealed interface Command {
 
     /** Advances log time on an idle cluster. Carries nothing but the entry's timestamp. */
     record AdvanceTime() implements Command {}
+
+    /**
+     * Moves log time back to the entry's timestamp.
+     *
+     * @param now the operator's clock
+     * @param wrongFor for how long, up to the present log time, a wrong clock may have created ids
+     * @param margin how far any other clock that creates ids may be ahead
+     */
+    record RewindTime(
+            LogTime now,
+            Duration wrongFor,
+            Duration margin,
+            String operator,
+            @Nullable String reason) implements Command {
+
+        private static final Duration TOLERANCE = Duration.ofMinutes(1);
+
+        /** Whether this clock agrees with the operator's. A rewind to a clock that is behind would reopen existing ids. */
+        public boolean isConfirmedBy(LogTime clock) {
+            return now.minus(TOLERANCE).isBefore(clock) && clock.isBefore(now.plus(TOLERANCE));
+        }
+    }
 }

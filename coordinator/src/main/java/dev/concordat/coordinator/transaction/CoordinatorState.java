@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policy the active limits
  * @param now log time, the largest applied timestamp
- * @param horizon unknown ids created before this time count as forgotten. It never moves back, even when {@code
- *     max-lifetime} is raised
+ * @param horizon unknown ids created before this time count as forgotten. Only a rewind moves it back, not
+ *     a longer {@code max-lifetime}
  * @param table the transactions
  * @param directory the participants' instances
  * @param nodes the coordinator nodes and the active feature level
  * @param locks the locks and their waiters
  * @param documents the state of features that have no rules in the state machine
+ * @param closed unknown ids created in these periods count as forgotten too
  */
 public record CoordinatorState(
         Policy policy,
@@ -32,7 +33,8 @@ public record CoordinatorState(
         InstanceDirectory directory,
         ClusterNodes nodes,
         LockTable locks,
-        DocumentTable documents) {
+        DocumentTable documents,
+        List<ClosedPeriod> closed) {
 
     public CoordinatorState {
         if (now.isBefore(horizon)) {
@@ -49,7 +51,8 @@ public record CoordinatorState(
                 InstanceDirectory.EMPTY,
                 ClusterNodes.NONE,
                 LockTable.UNUSED,
-                DocumentTable.EMPTY);
+                DocumentTable.EMPTY,
+                List.of());
     }
 
     /** Rebuilds the state from the contents of a snapshot, except for its locks and documents. */
@@ -73,7 +76,7 @@ public record CoordinatorState(
             directory = directory.with(outage.getKey(), outage.getValue());
         }
         return new CoordinatorState(
-                policy, now, horizon, table, directory, nodes, LockTable.UNUSED, DocumentTable.EMPTY);
+                policy, now, horizon, table, directory, nodes, LockTable.UNUSED, DocumentTable.EMPTY, List.of());
     }
 
     /**
@@ -91,12 +94,17 @@ public record CoordinatorState(
 
     /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
     public boolean isForgotten(TransactionId id) {
-        return table.find(id) == null && isTooOld(id) && !table.mayBeLost(id);
+        return table.find(id) == null && isClosed(id) && !table.mayBeLost(id);
     }
 
     /** Whether the id is unknown and a restore may have lost its decision. */
     public boolean isLost(TransactionId id) {
         return table.find(id) == null && table.mayBeLost(id);
+    }
+
+    private boolean isClosed(TransactionId id) {
+        LogTime created = new LogTime(id.createdAtMillis());
+        return isTooOld(created) || (!closed.isEmpty() && closed.stream().anyMatch(period -> period.contains(created)));
     }
 
     /** I6: an unknown id of this age is never decided again, so only ids of this age may be forgotten. */
@@ -158,7 +166,7 @@ public record CoordinatorState(
         return count;
     }
 
-    /** Returns this state with log time advanced to {@code timestamp}. Log time never moves back. */
+    /** Returns this state with log time advanced to {@code timestamp}, unless it is later already. */
     CoordinatorState advancedTo(LogTime timestamp) {
         return with(policy, LogTime.max(now, timestamp));
     }
@@ -169,15 +177,15 @@ public record CoordinatorState(
 
     private CoordinatorState with(Policy newPolicy, LogTime newTime) {
         LogTime newHorizon = LogTime.max(horizon, newTime.minus(newPolicy.maxLifetime()));
-        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks, documents);
+        return new CoordinatorState(newPolicy, newTime, newHorizon, table, directory, nodes, locks, documents, closed);
     }
 
     CoordinatorState withDirectory(InstanceDirectory changed) {
-        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks, documents);
+        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks, documents, closed);
     }
 
     CoordinatorState withNodes(ClusterNodes changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks, documents);
+        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks, documents, closed);
     }
 
     /** Adds the locks of a snapshot or a backup. */
@@ -186,15 +194,20 @@ public record CoordinatorState(
     }
 
     public CoordinatorState withLocks(LockTable changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed, documents);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed, documents, closed);
     }
 
     public CoordinatorState withDocuments(DocumentTable changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, changed);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, changed, closed);
+    }
+
+    /** Adds the closed periods of a snapshot. */
+    public CoordinatorState withClosed(List<ClosedPeriod> periods) {
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, locks, documents, periods);
     }
 
     CoordinatorState withTable(TransactionTable changed) {
-        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks, documents);
+        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks, documents, closed);
     }
 
     @Nullable
@@ -208,7 +221,7 @@ public record CoordinatorState(
         if (table.mayBeLost(id)) {
             return new Rejection.OutcomeLost(id, table.lostUntil());
         }
-        if (isTooOld(id)) {
+        if (isClosed(id)) {
             return new Rejection.OutcomeForgotten(id);
         }
         if (now.plus(Limits.MAX_AHEAD).millis() < id.createdAtMillis()) {

@@ -44,6 +44,10 @@ public record Header(
         return newTrace == null ? this : new Header(id, name, deadline, owner, newTrace, kind);
     }
 
+    Header withDeadline(LogTime newDeadline) {
+        return new Header(id, name, newDeadline, owner, trace, kind);
+    }
+
     Header withOwner(@Nullable String newOwner) {
         return new Header(id, name, deadline, newOwner, trace, kind);
     }

@@ -43,6 +43,10 @@ public record Instance(
         return channel == null ? url : address(participant.value(), channel);
     }
 
+    Instance withExpiry(LogTime time) {
+        return new Instance(participant, instance, url, time, channel, databases);
+    }
+
     public boolean isUp(LogTime now) {
         return now.isBefore(expiresAt);
     }

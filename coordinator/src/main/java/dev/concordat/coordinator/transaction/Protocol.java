@@ -16,10 +16,10 @@ public final class Protocol {
      */
     public static Transition apply(CoordinatorState before, Command command, LogTime timestamp) {
         CoordinatorState state = LockGrants.expire(before.advancedTo(timestamp));
-        return LockGrants.updateLocks(command, RetentionRules.retain(dispatch(state, command)));
+        return LockGrants.updateLocks(command, RetentionRules.retain(dispatch(state, command, timestamp)));
     }
 
-    private static Transition dispatch(CoordinatorState state, Command command) {
+    private static Transition dispatch(CoordinatorState state, Command command, LogTime timestamp) {
         return switch (command) {
             case Command.Begin begin -> EnlistmentRules.begin(state, begin);
             case Command.Enlist enlist -> EnlistmentRules.enlist(state, enlist);
@@ -45,6 +45,7 @@ public final class Protocol {
             case Command.Locking locking -> LockRules.apply(state, locking);
             case Command.WriteDocument write ->
                 state.withDocuments(state.documents().apply(write)).withoutResult();
+            case Command.RewindTime rewind -> RewindRules.rewind(state, rewind, timestamp);
             case Command.AdvanceTime advance -> state.withoutResult();
         };
     }

@@ -56,6 +56,27 @@ class HistoryWriterTest {
     }
 
     @Test
+    void newLeaderMissesNothingAfterARewindOfLogTime() {
+        log.raiseLevel(9);
+        log.lead();
+        log.advance(Duration.ofDays(1));
+        drain(historyWriter);
+        log.advance(Duration.ofDays(-1));
+        log.apply(
+                new Command.RewindTime(new LogTime(ManualClockLog.START.toEpochMilli()), SECOND, SECOND, "ann", null));
+        drain(historyWriter);
+        assertThat(history.writtenUntil()).isEqualTo(log.state().now());
+        assertThat(history.actions.values()).extracting(OperatorAction::action).containsExactly("rewind-time");
+
+        log.stopLeading();
+        TransactionId missed = log.advance(SECOND).commit("bank-a");
+        log.advance(SECOND).lead();
+        drain(historyWriter);
+
+        assertThat(history.statusOf(missed)).isEqualTo("committed");
+    }
+
+    @Test
     void aNodeThatDoesNotLeadWritesNothing() {
         log.commit("bank-a");
         drain(historyWriter);

@@ -86,4 +86,9 @@ final class InMemoryHistoryStore implements HistoryStore {
             }
         });
     }
+
+    @Override
+    public void resetPosition(LogTime seen, LogTime until) {
+        run(() -> written = seen.equals(written) ? until : written);
+    }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
 
     /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
-    static final int KINDS = 24;
+    static final int KINDS = 25;
 
     private static final long NOW = System.currentTimeMillis();
 
@@ -94,6 +94,7 @@ public final class Samples {
                                 : new Document(random.nextInt(1, 3), time(random, millis), "content"));
             case 22 -> new Command.Suspend(id, random.nextInt(3), text(random), branches(random, false), owner(random));
             case 23 -> new Command.Resume(id, random.nextInt(3), "claim", ttl(random), owner(random));
+            case 24 -> new Command.RewindTime(time(random, millis), ttl(random), ttl(random), "ann", text(random));
             default -> throw new IllegalArgumentException("kinds are 0 to " + (KINDS - 1));
         };
     }

@@ -10,15 +10,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs three processes, one of whose clocks libfaketime sets wrong. */
+/** Runs three processes, whose clocks libfaketime sets wrong. */
 @Tag("long")
 class WrongClockIT {
 
@@ -31,23 +35,9 @@ class WrongClockIT {
 
     @Test
     void leaderWhoseClockIsAYearWrongLosesNothingAndKeepsCommitting() throws Exception {
-        Optional<Path> library = Stream.of("x86_64", "aarch64")
-                .map(machine -> Path.of("/usr/lib", machine + "-linux-gnu", "faketime/libfaketimeMT.so.1"))
-                .filter(Files::exists)
-                .findFirst();
-        assumeTrue(library.isPresent(), "needs libfaketime: apt-get install libfaketime");
         try (ProcessCluster cluster = new ProcessCluster(directory)) {
             setClock(YEAR);
-            cluster.setEnvironment(
-                    0,
-                    Map.of(
-                            "LD_PRELOAD", library.orElseThrow().toString(),
-                            "FAKETIME_TIMESTAMP_FILE",
-                                    directory.resolve("clock").toString(),
-                            "FAKETIME_CACHE_DURATION", "1",
-                            "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                            "FAKETIME_FORCE_MONOTONIC_FIX", "0",
-                            "NO_FAKE_STAT", "1"));
+            cluster.setEnvironment(0, fakeTime());
             for (int node = 0; node < 3; node++) {
                 cluster.start(node, null);
             }
@@ -69,6 +59,67 @@ class WrongClockIT {
         }
     }
 
+    @Test
+    void operatorRewindsAClusterWhoseClocksWereAllAYearAhead() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory)) {
+            setClock(0);
+            for (int node = 0; node < 3; node++) {
+                cluster.setEnvironment(node, fakeTime());
+                cluster.start(node, null);
+            }
+            cluster.awaitReady(LIMIT);
+            String forgotten = newId();
+            setClock(YEAR);
+            long wrongToken = await().atMost(LIMIT)
+                    .until(() -> newToken(cluster), token -> token >> 11 > System.currentTimeMillis() + YEAR * 500);
+            awaitResponse(() -> requestCommit(cluster, forgotten), "outcome-forgotten");
+            awaitResponse(() -> rewind(cluster, "1m"), "Correct the clocks");
+            setClock(0);
+            awaitResponse(() -> rewind(cluster, "365d"), "not by how much");
+            awaitResponse(() -> requestCommit(cluster, newId()), "outcome-forgotten");
+
+            awaitResponse(() -> rewind(cluster, "1m"), "logTime");
+            cluster.post(0, "/v1/cluster/snapshots", "{}");
+            cluster.kill(0);
+            cluster.start(0, null);
+            cluster.awaitReady(LIMIT);
+
+            awaitResponse(() -> requestCommit(cluster, newId()), COMMITTED);
+            awaitResponse(() -> requestCommit(cluster, forgotten), "outcome-forgotten");
+            assertThat(await().atMost(LIMIT).until(() -> newToken(cluster), token -> token > 0))
+                    .isGreaterThan(wrongToken);
+        }
+    }
+
+    private static String rewind(ProcessCluster cluster, String wrongFor) throws IOException, InterruptedException {
+        return cluster.post(
+                0,
+                "/v1/cluster/rewind",
+                "{\"now\":\"%s\",\"wrongFor\":\"%s\",\"margin\":\"10s\"}".formatted(Instant.now(), wrongFor));
+    }
+
+    /** Acquires a new lock and returns its token, or zero if the request fails. */
+    private static long newToken(ProcessCluster cluster) throws IOException, InterruptedException {
+        Matcher token = Pattern.compile("\"token\":(\\d+)")
+                .matcher(cluster.send(0, "PUT", "/v1/locks/" + newId(), "{\"holder\":\"a\",\"ttl\":\"5s\"}"));
+        return token.find() ? Long.parseLong(token.group(1)) : 0;
+    }
+
+    private Map<String, String> fakeTime() {
+        Optional<Path> library = Stream.of("x86_64", "aarch64")
+                .map(machine -> Path.of("/usr/lib", machine + "-linux-gnu", "faketime/libfaketimeMT.so.1"))
+                .filter(Files::exists)
+                .findFirst();
+        assumeTrue(library.isPresent(), "needs libfaketime: apt-get install libfaketime");
+        return Map.of(
+                "LD_PRELOAD", library.orElseThrow().toString(),
+                "FAKETIME_TIMESTAMP_FILE", directory.resolve("clock").toString(),
+                "FAKETIME_CACHE_DURATION", "1",
+                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                "FAKETIME_FORCE_MONOTONIC_FIX", "0",
+                "NO_FAKE_STAT", "1");
+    }
+
     private void setClock(long skewSeconds) throws IOException {
         Path draft = Files.writeString(directory.resolve("draft"), "%+d".formatted(skewSeconds));
         Files.move(draft, directory.resolve("clock"), StandardCopyOption.ATOMIC_MOVE);
@@ -84,14 +135,26 @@ class WrongClockIT {
 
     /** Commits a new transaction through the node with the wrong clock, and repeats the request during an election. */
     private static String commit(ProcessCluster cluster) {
+        String id = newId();
+        awaitResponse(() -> requestCommit(cluster, id), COMMITTED);
+        return id;
+    }
+
+    private static void awaitResponse(Callable<String> request, String pattern) {
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(request.call())
+                .containsPattern(pattern));
+    }
+
+    private static String newId() {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         ThreadLocalRandom.current().nextBytes(random);
-        String id = TransactionId.of(System.currentTimeMillis(), random).value();
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(cluster.post(
-                        0,
-                        "/v1/transactions/" + id + "/commit",
-                        "{\"branches\":[{\"branch\":\"1\",\"participant\":\"a\",\"vote\":\"prepared\"}]}"))
-                .containsPattern(COMMITTED));
-        return id;
+        return TransactionId.of(System.currentTimeMillis(), random).value();
+    }
+
+    private static String requestCommit(ProcessCluster cluster, String id) throws IOException, InterruptedException {
+        return cluster.post(
+                0,
+                "/v1/transactions/" + id + "/commit",
+                "{\"branches\":[{\"branch\":\"1\",\"participant\":\"a\",\"vote\":\"prepared\"}]}");
     }
 }

@@ -362,6 +362,7 @@ class BadInputTest {
         rows.add(new Row("POST", TRANSACTIONS + "/" + FRESH + "/retry", null, 404, "transaction-unknown"));
         members(rows);
         rows.add(new Row("DELETE", "/v1/cluster/members/n2", null, 404, "not-found"));
+        invalid(rows, "POST", "/v1/cluster/rewind", "{}", "{\"now\":\"2020-01-01T00:00:00Z\",\"wrongFor\":\"5s\"}");
         invalid(rows, "POST", "/v1/cluster/leader", "{}", "[]", "{\"node\":1}", "{\"node\":\"n 2\"}");
         invalid(rows, "POST", "/v1/cluster/leader", "{\"node\":\"n1\",\"now\":true}");
         rows.add(new Row("POST", "/v1/cluster/leader", "{\"node\":\"n9\"}", 404, "not-found"));

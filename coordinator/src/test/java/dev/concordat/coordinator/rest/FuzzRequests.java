@@ -99,6 +99,10 @@ final class FuzzRequests {
             new Operation("GET", "/v1/cluster", null),
             new Operation("GET", "/v1/cluster/backup", null),
             new Operation("POST", "/v1/cluster/snapshots", null),
+            new Operation(
+                    "POST",
+                    "/v1/cluster/rewind",
+                    "{\"now\":\"2020-01-01T00:00:00Z\",\"wrongFor\":\"5s\",\"margin\":\"1m\"}"),
             new Operation("POST", "/v1/cluster/leader", "{\"node\":\"n9\"}"),
             new Operation(
                     "PUT",

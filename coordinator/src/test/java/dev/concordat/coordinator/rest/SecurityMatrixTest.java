@@ -67,6 +67,7 @@ class SecurityMatrixTest {
             Map.entry("takeSnapshot", "---"),
             Map.entry("seatMember", "---"),
             Map.entry("removeMember", "---"),
+            Map.entry("rewindTime", "---"),
             Map.entry("transferLeadership", "---"),
             Map.entry("getFinished", "c-v"),
             Map.entry("searchHistory", "c-v"),

@@ -100,7 +100,8 @@ public enum Mutant implements StateMachineVariant {
                             next.directory(),
                             next.nodes(),
                             next.locks(),
-                            next.documents()),
+                            next.documents(),
+                            next.closed()),
                     step.reply(),
                     step.effects());
         }
@@ -236,7 +237,8 @@ public enum Mutant implements StateMachineVariant {
                             next.directory(),
                             next.nodes(),
                             next.locks(),
-                            next.documents()),
+                            next.documents(),
+                            next.closed()),
                     step.reply(),
                     step.effects());
         }
@@ -296,7 +298,8 @@ public enum Mutant implements StateMachineVariant {
                     restarted.directory(),
                     restarted.nodes(),
                     restarted.locks(),
-                    restarted.documents());
+                    restarted.documents(),
+                    restarted.closed());
         }
     },
     RESTORES_WITHOUT_THE_LOST_TIME {
@@ -352,7 +355,8 @@ public enum Mutant implements StateMachineVariant {
                 without.directory(),
                 without.nodes(),
                 without.locks(),
-                without.documents());
+                without.documents(),
+                without.closed());
     }
 
     private static CoordinatorState without(CoordinatorState state, TransactionId id) {
@@ -364,7 +368,8 @@ public enum Mutant implements StateMachineVariant {
                 state.directory(),
                 state.nodes(),
                 state.locks(),
-                state.documents());
+                state.documents(),
+                state.closed());
     }
 
     /** Replaces the summaries that this step created with altered ones. */

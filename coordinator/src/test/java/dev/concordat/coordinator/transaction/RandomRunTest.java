@@ -68,6 +68,8 @@ class RandomRunTest {
         all.remove(name(Rejection.TurnConflict.class));
         all.remove(name(Command.Suspend.class));
         all.remove(name(Command.Resume.class));
+        // So does the rewind of log time.
+        all.remove(name(Command.RewindTime.class));
         // Locks have random runs of their own.
         all.remove(name(Command.Locking.class));
         all.remove(name(Reply.OfLocks.class));

@@ -113,6 +113,7 @@ final class StateTableCases {
         commands.put(
                 "WriteDocument",
                 new Command.WriteDocument("key", Document.ABSENT, new Document(1, LogTime.ZERO, "content")));
+        commands.put("RewindTime", new Command.RewindTime(LogTime.ZERO, Duration.ZERO, Duration.ZERO, "ann", null));
         commands.put("AdvanceTime", new Command.AdvanceTime());
         return commands;
     }
