@@ -76,8 +76,8 @@ public record ConcordatProperties(
      * @param excludedDataSources Names of DataSource beans, or beans that hold a DataSource, that do not participate.
      *     Their writes are not atomic.
      * @param migrate Superseded by initialize-schema. The value false means never.
-     * @param initializeSchema Whether to create the fence table at startup: always or never. The value embedded means
-     *     never.
+     * @param initializeSchema Whether to create the starter's tables: always or never. The value embedded means
+     *     never. Outside strict mode, a missing table of fencing tokens is still created, with a warning.
      * @param lockTimeout Lock timeout inside a branch, unless the session sets one. Use 0 for no timeout.
      * @param allowAutoCommitWrites Whether to allow writes outside a local transaction during a global one. Such writes
      *     are not atomic.

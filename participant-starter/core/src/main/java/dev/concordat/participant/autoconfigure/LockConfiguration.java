@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LeaseTerms;
@@ -24,6 +25,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -72,8 +74,10 @@ class LockConfiguration {
     @Lazy
     @DependsOnDatabaseInitialization
     @ConditionalOnMissingBean
-    FencingTokens concordatFencingTokens(ObjectProvider<DataSource> dataSource) {
-        return new JdbcFencingTokens(dataSource.getObject());
+    FencingTokens concordatFencingTokens(
+            ObjectProvider<DataSource> dataSource, ConcordatProperties properties, StrictMode mode) {
+        boolean mayCreate = properties.participant().effectiveInitializationMode() == DatabaseInitializationMode.ALWAYS;
+        return new JdbcFencingTokens(dataSource.getObject(), mayCreate, mode);
     }
 
     private static Supplier<LockClient> client(ObjectProvider<CoordinatorClient> coordinators) {

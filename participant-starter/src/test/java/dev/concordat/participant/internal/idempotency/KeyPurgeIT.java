@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
 import dev.concordat.participant.internal.jdbc.purge.MeteredDatabase;
 import dev.concordat.protocol.ParticipantName;
 import java.sql.Connection;
@@ -26,7 +27,7 @@ class KeyPurgeIT {
             insert(metered, "bank", "1", 6, 50_000, 100);
             KeyTable keys = new KeyTable(
                     new KeyTransactions(metered.dataSource, Connection.TRANSACTION_READ_COMMITTED),
-                    KeyDialect.valueOf(product.name()),
+                    new DialectPart<>(metered.dataSource, (dialect, source) -> dialect.tables()).get(),
                     TABLE,
                     "bank");
 

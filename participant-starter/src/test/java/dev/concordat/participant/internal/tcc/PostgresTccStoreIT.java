@@ -6,6 +6,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.CountingProxy;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;

@@ -78,9 +78,10 @@ class ConnectionOwnerTest {
                         "LockTimeouts",
                         "MySqlFence",
                         "MySqlReadOnlySession",
+                        "MySqlTableSql",
                         "MySqlTccStore",
-                        "OutboxDialect",
                         "PostgresReadOnlySession",
+                        "PostgresTableSql",
                         "PreparedTransactions");
     }
 }

@@ -9,13 +9,11 @@ import com.alibaba.druid.wall.WallFilter;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.Prepare;
-import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.verification.support.Database;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -112,7 +110,7 @@ class DruidWallIT {
 
     /** Druid sees no statement in this transaction, and would skip its rollback. */
     private static void assertRollsBackTheStartersWrites(RunningService service) {
-        FencingTokens tokens = new JdbcFencingTokens(service.context().getBean(DataSource.class));
+        FencingTokens tokens = service.context().getBean(FencingTokens.class);
         service.context().getBean(TransactionTemplate.class).executeWithoutResult(status -> {
             tokens.check("account", 7);
             status.setRollbackOnly();

@@ -5,8 +5,12 @@ import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
+import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.properties.IdempotencyProperties;
 import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
@@ -130,11 +134,12 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
     /** Returns empty for an unsupported product, so that a test with an embedded database can still start. */
     private Optional<KeyTable> open(DataSource dataSource) {
         try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
-            KeyDialect dialect = KeyDialect.of(connection.getMetaData().getDatabaseProductName());
+            TableSql dialect =
+                    new Dialects().ofProduct(connection).map(Dialect::tables).orElse(null);
             if (dialect == null) {
                 return Optional.empty();
             }
-            String table = dialect.tables.require(connection, "idempotency", "Idempotency keys", mayCreate);
+            String table = new FeatureTables(connection, dialect).require("idempotency", "Idempotency keys", mayCreate);
             return Optional.of(new KeyTable(
                     new KeyTransactions(dataSource, connection.getTransactionIsolation()),
                     dialect,

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
-import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The idempotency keys of one participant. Those of running or prepared transactions and of open sagas are kept. */
 record KeyPurge(
-        KeyTransactions transactions, KeyDialect dialect, String table, ParticipantName participant, Duration retention)
+        KeyTransactions transactions, TableSql dialect, String table, ParticipantName participant, Duration retention)
         implements PurgedTable<String> {
 
     private static final String EARLIEST = "1000-01-01 00:00:00";
@@ -19,11 +19,11 @@ record KeyPurge(
     /** The pending result of a saga is not overdue, so it gets no age. */
     @Override
     public List<Row<String>> read(Cursor from, int limit) {
-        PurgeSql sql = dialect.purge;
-        String query = "select id, " + sql.timeAsText("created_at") + " as created, " + sql.ageMillis("created_at")
-                + " as age, (" + isOld() + " and " + PendingResults.IS_PENDING + ") as pending from " + table
-                + " where participant = ? and created_at" + from.operator() + sql.timeParameter()
-                + " order by created_at limit " + limit;
+        String query =
+                "select id, " + dialect.timeAsText("created_at") + " as created, " + dialect.ageMillis("created_at")
+                        + " as age, (" + isOld() + " and " + PendingResults.IS_PENDING + ") as pending from " + table
+                        + " where participant = ? and created_at" + from.operator() + dialect.timeParameter()
+                        + " order by created_at limit " + limit;
         return inTransaction(jdbc -> jdbc.query(
                 query,
                 (row, number) -> {
@@ -47,7 +47,7 @@ record KeyPurge(
         return inTransaction(jdbc -> {
             List<String> locked = jdbc.query(lock, (row, number) -> row.getString(1), expired.toArray());
             if (!locked.isEmpty()) {
-                jdbc.update(dialect.purge.deleteByKey(table) + hasId(locked), locked.toArray());
+                jdbc.update(dialect.deleteByKey(table) + hasId(locked), locked.toArray());
             }
             return Set.copyOf(locked);
         });
@@ -55,7 +55,7 @@ record KeyPurge(
 
     private <T> T inTransaction(Function<JdbcTemplate, T> work) {
         return transactions.independently(jdbc -> {
-            dialect.purge.forceIndexScans(jdbc);
+            dialect.forceIndexScans(jdbc);
             return work.apply(jdbc);
         });
     }

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -24,13 +25,10 @@ import org.springframework.transaction.TransactionSystemException;
  */
 final class KeyTable {
 
-    private static final String LOCK_NOT_AVAILABLE = "55P03";
-    private static final String QUERY_CANCELED = "57014";
-    private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final String OWN_CLAIM = " where id = ? and transaction_id = ? and result is null";
 
     private final KeyTransactions transactions;
-    private final KeyDialect dialect;
+    private final TableSql dialect;
     private final String table;
     private final String participant;
 
@@ -46,7 +44,7 @@ final class KeyTable {
             @Nullable String result,
             boolean timedOut) {}
 
-    KeyTable(KeyTransactions transactions, KeyDialect dialect, String table, String participant) {
+    KeyTable(KeyTransactions transactions, TableSql dialect, String table, String participant) {
         this.transactions = transactions;
         this.dialect = dialect;
         this.table = table;
@@ -74,7 +72,7 @@ final class KeyTable {
         }
     }
 
-    private static boolean isContention(@Nullable Throwable failure) {
+    private boolean isContention(@Nullable Throwable failure) {
         // A pool may close the connection after a query timeout, so that the rollback fails too.
         if (failure instanceof TransactionSystemException rollback) {
             return isContention(rollback.getApplicationException());
@@ -82,11 +80,7 @@ final class KeyTable {
         return failure instanceof DuplicateKeyException
                 || failure instanceof ConcurrencyFailureException
                 || failure instanceof QueryTimeoutException
-                || (failure != null
-                        && failure.getCause() instanceof SQLException sql
-                        && (LOCK_NOT_AVAILABLE.equals(sql.getSQLState())
-                                || QUERY_CANCELED.equals(sql.getSQLState())
-                                || sql.getErrorCode() == LOCK_WAIT_TIMEOUT));
+                || (failure != null && failure.getCause() instanceof SQLException sql && dialect.isLockTimeout(sql));
     }
 
     /** Stores the result as a branch of the thread's transaction. Returns false if that has lost its claim. */
@@ -176,10 +170,11 @@ final class KeyTable {
                 .findFirst();
     }
 
+    /** A claim needs no flush: if it is lost, its transaction cannot store a result and aborts. */
     private boolean insert(JdbcTemplate jdbc, String id, KeyedCall call, TransactionId transaction, Duration timeout) {
         String sql = "insert into " + table
                 + " (id, participant, operation, idempotency_key, arguments_hash, transaction_id, timeout_ms)"
-                + " select ?, ?, ?, ?, ?, ?, ?" + dialect.claimClause;
+                + " select ?, ?, ?, ?, ?, ?, ?" + dialect.claimClause();
         Object[] values = {
             id,
             participant,

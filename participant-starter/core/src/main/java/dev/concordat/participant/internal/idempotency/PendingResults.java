@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * from the purge. Its step has a row of its own, with the id of the key's row in {@code arguments_hash}. Without a result, that row is a
  * tombstone. Thread-safe.
  */
-record PendingResults(KeyDialect dialect, String table, String participant) {
+record PendingResults(TableSql dialect, String table, String participant) {
 
     static final String PREFIX = "pending:";
     static final String IS_PENDING = "result like '" + PREFIX + "%'";
@@ -30,7 +31,7 @@ record PendingResults(KeyDialect dialect, String table, String participant) {
         insertIfAbsent(jdbc, step, keyId, claimant);
         return jdbc.update(
                         "update " + table + " set result = ? where id = ? and arguments_hash = ?"
-                                + dialect.durableClause,
+                                + dialect.durableClause(),
                         PREFIX,
                         id(step),
                         keyId)
@@ -51,7 +52,7 @@ record PendingResults(KeyDialect dialect, String table, String participant) {
     boolean finishStep(JdbcTemplate jdbc, BranchKey step, boolean committed) {
         // Waits for a concurrent addStep, and rejects a later one.
         insertIfAbsent(jdbc, step, "", step.transaction());
-        jdbc.update("update " + table + " set result = null where id = ?" + dialect.durableClause, id(step));
+        jdbc.update("update " + table + " set result = null where id = ?" + dialect.durableClause(), id(step));
         Map<String, ?> row =
                 jdbc.queryForMap("select arguments_hash, transaction_id from " + table + " where id = ?", id(step));
         String keyId = String.valueOf(row.get("arguments_hash"));
@@ -65,7 +66,7 @@ record PendingResults(KeyDialect dialect, String table, String participant) {
         jdbc.update(
                 "insert into " + table
                         + " (id, participant, operation, idempotency_key, arguments_hash, transaction_id, timeout_ms)"
-                        + " values (?, ?, 'saga step', ?, ?, ?, ?)" + dialect.ifAbsentClause,
+                        + " values (?, ?, 'saga step', ?, ?, ?, ?)" + dialect.ifAbsentClause("id"),
                 id(step),
                 participant,
                 name(step),

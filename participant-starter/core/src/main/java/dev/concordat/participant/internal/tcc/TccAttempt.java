@@ -1,8 +1,9 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.internal.tcc.StoredArguments.ContextValue;
-import dev.concordat.participant.internal.tcc.TccStore.State;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.TccCalls;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.tcc.TccCompletedEvent;
 import java.lang.reflect.Method;
 import org.slf4j.Logger;

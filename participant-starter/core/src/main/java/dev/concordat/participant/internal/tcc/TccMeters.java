@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

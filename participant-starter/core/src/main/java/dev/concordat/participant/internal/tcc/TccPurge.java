@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows;
 import dev.concordat.participant.internal.jdbc.purge.BranchRows.Branch;
 import dev.concordat.participant.internal.jdbc.purge.PurgedTable;
@@ -24,10 +25,10 @@ record TccPurge(TccDatabase database, ParticipantName participant) implements Pu
         }
         TccStore store = database.store();
         // A scalar subquery, because PostgreSQL may execute EXISTS by hashing the whole fence table.
-        String fenceAge = "(select " + store.purgeSql().ageMillis("f.created_at") + " from " + store.fence
+        String fenceAge = "(select " + store.sql().ageMillis("f.created_at") + " from " + store.fence
                 + " f where f.transaction_id = t.transaction_id and f.branch = t.branch and f.participant = t.participant)";
         String age = "case when " + TccStore.OPEN + " then 0 else coalesce(" + fenceAge + ", "
-                + store.purgeSql().ageMillis("t.created_at") + ") end";
+                + store.sql().ageMillis("t.created_at") + ") end";
         String detail = "case when " + TccStore.OPEN + " or " + fenceAge + " is not null then 'needed' else '"
                 + PURGEABLE + "' end";
         return database.inStoreTransaction(status -> rows().read(from, limit, age, detail));
@@ -46,6 +47,6 @@ record TccPurge(TccDatabase database, ParticipantName participant) implements Pu
     }
 
     private BranchRows rows() {
-        return new BranchRows(database.dataSource(), database.store().purgeSql(), database.store().table, participant);
+        return new BranchRows(database.dataSource(), database.store().sql(), database.store().table, participant);
     }
 }

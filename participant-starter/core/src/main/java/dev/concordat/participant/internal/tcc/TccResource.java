@@ -4,7 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.CompletingTransaction;
 import dev.concordat.participant.internal.context.ExemptWrites;
-import dev.concordat.participant.internal.tcc.TccStore.State;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;

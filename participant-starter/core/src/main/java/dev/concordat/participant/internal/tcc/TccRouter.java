@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.resource.LanedResource;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;

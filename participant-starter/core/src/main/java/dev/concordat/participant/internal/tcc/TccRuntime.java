@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.guard.ContextlessWork;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
 import dev.concordat.participant.internal.lock.LockGuards;

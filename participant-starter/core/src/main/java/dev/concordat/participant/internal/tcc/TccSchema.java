@@ -3,6 +3,9 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.sql.Connection;
@@ -31,21 +34,13 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
     Optional<TccStore> open(DataSource dataSource) {
         ExemptWrites.Exemption exemption = ExemptWrites.begin();
         try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
-            return switch (connection.getMetaData().getDatabaseProductName()) {
-                case "PostgreSQL" ->
-                    Optional.of(new PostgresTccStore(
-                            dataSource,
-                            owner,
-                            table(connection, FeatureTables.POSTGRESQL),
-                            fence(connection, FeatureTables.POSTGRESQL)));
-                case "MySQL", "MariaDB" ->
-                    Optional.of(new MySqlTccStore(
-                            dataSource,
-                            owner,
-                            table(connection, FeatureTables.MYSQL),
-                            fence(connection, FeatureTables.MYSQL)));
-                default -> Optional.empty();
-            };
+            Dialect dialect = new Dialects().ofProduct(connection).orElse(null);
+            if (dialect == null) {
+                return Optional.empty();
+            }
+            FeatureTables tables = new FeatureTables(connection, dialect.tables());
+            String table = tables.require("tcc", "@TccBranch methods", mayCreate);
+            return Optional.of(dialect.tcc(dataSource, owner, table, fence(tables)));
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("Could not look up the table " + TABLE, e);
         } finally {
@@ -62,15 +57,10 @@ public record TccSchema(Gid.Owner owner, boolean mayCreate, Runnable ensureFence
         }
     }
 
-    private String table(Connection connection, FeatureTables product) throws SQLException {
-        return product.require(connection, "tcc", "@TccBranch methods", mayCreate);
-    }
-
-    private String fence(Connection connection, FeatureTables product) throws SQLException {
-        if (product.find(connection, FENCE).isEmpty()) {
+    private String fence(FeatureTables tables) throws SQLException {
+        if (tables.find(FENCE).isEmpty()) {
             ensureFence.run();
         }
-        return product.find(connection, FENCE)
-                .orElseThrow(() -> new SQLException("The table " + FENCE + " does not exist yet"));
+        return tables.find(FENCE).orElseThrow(() -> new SQLException("The table " + FENCE + " does not exist yet"));
     }
 }

@@ -74,7 +74,7 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
             String insert = requested == FenceKind.WORK
                     ? fence.insertWork(owner, branch)
                     : fence.insertTombstone(owner, branch);
-            FenceKind stored = jdbc.update(table.dialect().ifAbsent(insert)) == 1
+            FenceKind stored = jdbc.update(table.dialect().ignoringDuplicate(insert)) == 1
                     ? requested
                     : outcome(jdbc, branch).orElseThrow();
             if (stored == FenceKind.WORK) {
@@ -92,7 +92,7 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
         String filter = withSteps ? "" : " and held_by not like '" + StepIds.likePattern() + "'";
         return new JdbcTemplate(dataSource)
                 .query(
-                        "select held_by, " + table.dialect().oldestSeconds + ", max(held_millis) from " + table.name()
+                        "select held_by, " + table.oldestSeconds() + ", max(held_millis) from " + table.name()
                                 + " where held_by is not null and participant = ?" + filter + " group by held_by",
                         (row, number) -> new PreparedBranch(
                                 BranchKey.parse(row.getString(1)),
@@ -105,7 +105,10 @@ record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid
     private <T> T inDurableTransaction(Function<Connection, T> work) {
         try (Connection connection = dataSource.getConnection()) {
             return BorrowedConnection.inTransaction(connection, () -> {
-                table.dialect().requireDurableCommit(OutboxTable.jdbc(connection));
+                String durable = table.dialect().durableClause();
+                if (!durable.isEmpty()) {
+                    OutboxTable.jdbc(connection).execute("select 1 where true" + durable);
+                }
                 return work.apply(connection);
             });
         } catch (SQLException e) {

@@ -63,8 +63,8 @@ public final class OutboxStore {
     private FenceTable locateFence() {
         return jdbc()
                 .query(
-                        table().dialect().findSchema,
-                        (row, number) -> new FenceTable(row.getString(1) + "." + FenceTable.NAME),
+                        table().dialect().findTable(),
+                        (row, number) -> new FenceTable(row.getString(1)),
                         FenceTable.NAME)
                 .stream()
                 .findFirst()
@@ -84,13 +84,13 @@ public final class OutboxStore {
         try (Connection connection = dataSource.getConnection()) {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             // A session lock ends with a process that is killed, and keeps no transaction open while a broker is slow.
-            if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock, Boolean.class, lock))) {
+            if (!Boolean.TRUE.equals(jdbc.queryForObject(outboxTable.dialect().tryLock(), Boolean.class, lock))) {
                 return Optional.empty();
             }
             return BorrowedConnection.thenCleanUp(
                     connection,
                     () -> Optional.of(work.apply(new RelayQueue(outboxTable, channel, connection))),
-                    () -> jdbc.queryForObject(outboxTable.dialect().unlock, Boolean.class, lock));
+                    () -> jdbc.queryForObject(outboxTable.dialect().unlock(), Boolean.class, lock));
         }
     }
 
@@ -131,7 +131,7 @@ public final class OutboxStore {
         OutboxTable outboxTable = table();
         return new JdbcTemplate(dataSource)
                 .query(
-                        "select count(*), count(last_error), " + outboxTable.dialect().oldestSeconds + " from "
+                        "select count(*), count(last_error), " + outboxTable.oldestSeconds() + " from "
                                 + outboxTable.name() + " where participant = ? and " + condition,
                         (row, number) -> new Backlog(row.getLong(1), row.getLong(2), Math.max(0, row.getDouble(3))),
                         owner)

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
@@ -51,7 +52,7 @@ public final class OutboxStores {
      * Finds or creates the tables of the reachable databases, and returns the name under which to write. It is qualified if
      * all agree on the schema, so that a connection which has switched its schema does not miss the relay's table.
      *
-     * @throws IllegalStateException if a table is missing
+     * @throws InvalidSettingException if a table is missing
      */
     public String locate() {
         Set<String> names = new HashSet<>();

@@ -2,18 +2,15 @@ package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
+import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -23,42 +20,20 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * @param name the table's name, qualified by its schema
  * @param owner the participant, because several services may share a table
  */
-record OutboxTable(OutboxDialect dialect, String name, String owner) {
+record OutboxTable(TableSql dialect, String name, String owner) {
 
     static final String NAME = "concordat_outbox";
 
     /** Finds the table, and creates it if it is missing and {@code create} is set. */
     static OutboxTable locate(Connection connection, String owner, boolean create) throws SQLException {
-        OutboxDialect dialect = OutboxDialect.of(connection);
-        JdbcTemplate jdbc = jdbc(connection);
-        List<String> schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1), NAME);
-        DataAccessException failure = null;
-        // Checked first, because even a statement that creates nothing would wait for the locks of prepared branches.
-        if (schemas.isEmpty() && create) {
-            try {
-                jdbc.execute(script(dialect));
-            } catch (DataAccessException e) {
-                // Another instance may have created the table at the same time.
-                failure = e;
-            }
-            schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1), NAME);
-        }
-        if (schemas.isEmpty()) {
-            throw new IllegalStateException(
-                    "The table " + NAME + " does not exist. Create it with classpath:" + dialect.script
-                            + ", or set concordat.participant.initialize-schema=always and let this role create tables.",
-                    failure);
-        }
-        return new OutboxTable(dialect, schemas.get(0) + "." + NAME, owner);
+        TableSql dialect = new Dialects().of(connection).tables();
+        String name = new FeatureTables(connection, dialect).require("outbox", "Messages", create);
+        return new OutboxTable(dialect, name, owner);
     }
 
-    private static String script(OutboxDialect dialect) {
-        try {
-            return new ClassPathResource(dialect.script, OutboxTable.class.getClassLoader())
-                    .getContentAsString(StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Returns the expression for the age of the oldest row in a group. */
+    String oldestSeconds() {
+        return "(" + dialect.ageMillis("min(created_at)") + ") / 1000.0";
     }
 
     /** Returns a template that stays on the given connection and out of Spring's transaction management. */
@@ -98,13 +73,14 @@ record OutboxTable(OutboxDialect dialect, String name, String owner) {
 
     /** Deletes rows in one statement. */
     void delete(JdbcTemplate jdbc, List<Long> ids) {
-        // Literals, so that no plan from a smaller table is reused.
-        String list = ids.stream().map(String::valueOf).collect(Collectors.joining(","));
-        if (dialect == OutboxDialect.POSTGRESQL) {
-            jdbc.update("delete from " + name + " where id = any ('{" + list + "}'::bigint[])");
-        } else if (!ids.isEmpty()) {
-            jdbc.update(PurgeSql.MYSQL.deleteByKey(name) + " where id in (" + list + ")");
+        if (!ids.isEmpty()) {
+            jdbc.update(dialect.deleteByKey(name) + whereIdIn(ids));
         }
+    }
+
+    /** Uses literals, so that no plan from a smaller table is reused. */
+    String whereIdIn(List<Long> ids) {
+        return " where " + dialect.idIn(ids.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
     /** Makes a text fit a column: PostgreSQL rejects the character zero. */

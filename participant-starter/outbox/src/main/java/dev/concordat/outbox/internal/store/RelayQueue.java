@@ -37,13 +37,6 @@ public final class RelayQueue {
     private static final long FIRST_BACK_OFF_MILLIS = 250;
     private static final long MAX_BACK_OFF_MILLIS = 15_000;
 
-    /**
-     * Applies to the following query only. PostgreSQL would otherwise keep a full scan that it planned while the table was
-     * empty, and stop hashing the blocked lanes when there are very many.
-     */
-    private static final String PLANNER_SETTINGS = "select set_config('plan_cache_mode', 'force_custom_plan', true),"
-            + " set_config('work_mem', '256MB', true), set_config('jit', 'off', true); ";
-
     /** Without statistics, PostgreSQL expects "is not null" to match every row, and ignores the index. */
     private static final String FAILED = "retry_at between '2000-01-01' and '9999-01-01'";
 
@@ -99,7 +92,7 @@ public final class RelayQueue {
 
     /** Returns the failed messages whose retries have been due the longest. */
     public Page retries(int limit, Exclusions exclusions) {
-        String now = table.dialect().now;
+        String now = table.dialect().now();
         return page(
                 select(
                         "retry_at > " + now,
@@ -130,7 +123,7 @@ public final class RelayQueue {
 
     /** The subquery is not correlated, so that the database evaluates it once. */
     private List<Row> select(String blocksLane, String suffix, Exclusions exclusions) {
-        boolean postgres = table.dialect() == OutboxDialect.POSTGRESQL;
+        String settings = table.dialect().queueSettings();
         String skipped = notIn(
                         "destination",
                         Collections.nCopies(exclusions.destinations().size(), "?"))
@@ -144,10 +137,10 @@ public final class RelayQueue {
                 %5$s""", table.name(), INLINE_BYTES, blocksLane, skipped, suffix);
         List<String> arguments = new ArrayList<>(List.of(table.owner(), channel, table.owner(), channel));
         arguments.addAll(exclusions.destinations());
-        try (PreparedStatement query = connection.prepareStatement(postgres ? PLANNER_SETTINGS + sql : sql)) {
+        try (PreparedStatement query = connection.prepareStatement(settings + sql)) {
             new ArgumentPreparedStatementSetter(arguments.toArray()).setValues(query);
             query.execute();
-            if (postgres) {
+            if (!settings.isEmpty()) {
                 query.getMoreResults();
             }
             return new RowMapperResultSetExtractor<Row>((result, number) -> row(result))
@@ -213,15 +206,11 @@ public final class RelayQueue {
         return Math.min(MAX_BACK_OFF_MILLIS, FIRST_BACK_OFF_MILLIS << Math.min(entry.attempts(), 10));
     }
 
-    /** The hint keeps InnoDB from scanning the table, which would wait for the rows of prepared branches. */
     private void schedule(Retry retry, List<Entry> entries) {
         jdbc.update(
-                "update " + table.name() + (table.dialect() == OutboxDialect.MYSQL ? " force index (primary)" : "")
-                        + " set attempts = attempts + 1, last_error = ?, retry_at = " + table.dialect().nowPlusMillis
-                        + " where id in "
-                        + entries.stream()
-                                .map(entry -> Long.toString(entry.id()))
-                                .collect(Collectors.joining(", ", "(", ")")),
+                table.dialect().updateByKey(table.name()) + " set attempts = attempts + 1, last_error = ?, retry_at = "
+                        + table.dialect().nowPlusMillis("?")
+                        + table.whereIdIn(entries.stream().map(Entry::id).toList()),
                 OutboxTable.fit(retry.error(), 1_000),
                 retry.backOffMillis());
     }

@@ -47,7 +47,7 @@ public record StuckMessages(OutboxStores stores) {
         return change(filter, (store, ids) -> store.jdbc()
                 .batchUpdate(
                         "update " + store.table().name() + " set retry_at = "
-                                + store.table().dialect().now + " where id = ? and retry_at is not null",
+                                + store.table().dialect().now() + " where id = ? and retry_at is not null",
                         ids.stream().map(id -> new Object[] {id}).toList()));
     }
 

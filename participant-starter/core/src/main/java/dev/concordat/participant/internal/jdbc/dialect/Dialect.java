@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.participant.internal.branch.Gid;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -49,4 +50,10 @@ public interface Dialect {
 
     /** Returns the statements of consistent reads. */
     SnapshotSql snapshots();
+
+    /** Returns the SQL for the tables of TCC, idempotency keys and the outbox. */
+    TableSql tables();
+
+    /** Returns the TCC records in these qualified tables, on the application's connections. */
+    TccStore tcc(DataSource dataSource, Gid.Owner owner, String table, String fence);
 }

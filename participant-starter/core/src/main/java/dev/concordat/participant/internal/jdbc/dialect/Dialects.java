@@ -26,9 +26,13 @@ public final class Dialects {
                 return dialect;
             }
         }
+        return ofProduct(connection).orElse(all.get(0));
+    }
+
+    /** Returns the dialect of the product that the connection reports; empty if that is unsupported. */
+    public Optional<Dialect> ofProduct(Connection connection) throws SQLException {
         DatabaseMetaData metaData = connection.getMetaData();
-        return forProduct(metaData == null ? null : metaData.getDatabaseProductName())
-                .orElse(all.get(0));
+        return forProduct(metaData == null ? null : metaData.getDatabaseProductName());
     }
 
     Optional<Dialect> forProduct(@Nullable String product) {

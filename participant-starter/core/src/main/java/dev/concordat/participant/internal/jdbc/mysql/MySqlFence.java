@@ -87,6 +87,6 @@ final class MySqlFence implements FenceStore {
 
     @Override
     public PurgeSql purgeSql() {
-        return PurgeSql.MYSQL;
+        return new MySqlTableSql();
     }
 }

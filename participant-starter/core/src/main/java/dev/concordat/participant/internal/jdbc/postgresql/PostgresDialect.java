@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
@@ -8,6 +9,8 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.SnapshotSql;
+import dev.concordat.participant.internal.jdbc.dialect.TableSql;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -72,5 +75,15 @@ public final class PostgresDialect implements Dialect {
     @Override
     public SnapshotSql snapshots() {
         return new PostgresSnapshots();
+    }
+
+    @Override
+    public TableSql tables() {
+        return new PostgresTableSql();
+    }
+
+    @Override
+    public TccStore tcc(DataSource dataSource, Gid.Owner owner, String table, String fence) {
+        return new PostgresTccStore(dataSource, owner, table, fence);
     }
 }

@@ -85,6 +85,6 @@ final class PostgresFence implements FenceStore {
 
     @Override
     public PurgeSql purgeSql() {
-        return PurgeSql.POSTGRESQL;
+        return new PostgresTableSql();
     }
 }

@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -97,21 +96,7 @@ public final class BranchRows {
             return;
         }
         List<Object> values = new ArrayList<>();
-        String match;
-        if (sql == PurgeSql.POSTGRESQL) {
-            // The range lies within the batch that was read, and is much cheaper to plan than a list of keys.
-            match = "transaction_id between ?::bpchar and ?::bpchar and participant = ?"
-                    + " and concat(transaction_id, '/', branch) = any (?::text[])";
-            Collections.addAll(
-                    values, keys.get(0).transaction(), keys.get(keys.size() - 1).transaction(), participant);
-            values.add(keys.stream()
-                    .map(key -> key.transaction() + "/" + key.branch())
-                    .toArray(String[]::new));
-        } else {
-            match = String.join(
-                    " or ", Collections.nCopies(keys.size(), "transaction_id = ? and branch = ? and participant = ?"));
-            keys.forEach(key -> Collections.addAll(values, key.transaction(), key.branch(), participant));
-        }
+        String match = sql.matchBranches(keys, participant, values);
         sql.forceIndexScans(jdbc);
         jdbc.update(sql.deleteByKey(table) + " where (" + match + ") and " + condition, values.toArray());
     }

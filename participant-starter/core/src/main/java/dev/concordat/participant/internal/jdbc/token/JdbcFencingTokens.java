@@ -1,6 +1,9 @@
 package dev.concordat.participant.internal.jdbc.token;
 
+import dev.concordat.participant.internal.context.ExemptWrites;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
+import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.participant.lock.StaleTokenException;
 import dev.concordat.protocol.LockName;
@@ -10,53 +13,46 @@ import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.dao.DataAccessException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Checks fencing tokens against the table {@code concordat_lock_token}, in SQL that every supported database accepts. Thread-safe. */
 public final class JdbcFencingTokens implements FencingTokens {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcFencingTokens.class);
+    private static final String TABLE = "concordat_lock_token";
     private static final String SCRIPT = "db/locks/V1__concordat_lock_token.sql";
 
     private final JdbcTemplate jdbc;
 
-    /** Creates the check, and the table if it is missing. Call it outside of transactions. */
-    public JdbcFencingTokens(DataSource dataSource) {
+    /** Creates the check, and the table if it is missing. Only strict mode obeys {@code mayCreate}, because earlier releases did not. */
+    public JdbcFencingTokens(DataSource dataSource, boolean mayCreate, StrictMode mode) {
         this.jdbc = new JdbcTemplate(dataSource);
-        if (hasTable(dataSource)) {
-            return;
-        }
-        try {
-            new ResourceDatabasePopulator(
-                            new ClassPathResource(SCRIPT, getClass().getClassLoader()))
-                    .execute(dataSource);
-        } catch (DataAccessException e) {
-            // Another instance may have created it at the same time.
-            if (!hasTable(dataSource)) {
-                throw new IllegalStateException(
-                        "Could not create the table concordat_lock_token. Run the script " + SCRIPT
-                                + " of concordat-db-migrations with your migrations",
-                        e);
+        String remedy = "Run the script " + SCRIPT + " of concordat-db-migrations with your migrations.";
+        ExemptWrites.Exemption exemption = ExemptWrites.begin();
+        try (Connection connection = BorrowedConnection.autoCommitting(dataSource)) {
+            FeatureTables tables = new FeatureTables(connection, null);
+            if (!mayCreate && !mode.strict() && tables.find(TABLE).isEmpty()) {
+                LOG.warn(
+                        "Creating a table although concordat.participant.initialize-schema does not allow it, which strict"
+                                + " mode rejects. Add its script to your migrations, table={}, script={}",
+                        TABLE,
+                        SCRIPT);
             }
-        }
-    }
-
-    private static boolean hasTable(DataSource dataSource) {
-        try (Connection connection = BorrowedConnection.autoCommitting(dataSource);
-                Statement statement = connection.createStatement()) {
-            return statement.execute("select token from concordat_lock_token where 1 = 0");
-        } catch (SQLException missing) {
-            return false;
+            tables.require(TABLE, SCRIPT, "Fencing tokens", remedy, mayCreate || !mode.strict());
+        } catch (SQLException e) {
+            throw new CannotGetJdbcConnectionException("Could not look up the table " + TABLE, e);
+        } finally {
+            exemption.close();
         }
     }
 

@@ -1,12 +1,13 @@
-package dev.concordat.participant.internal.tcc;
+package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
-import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.spi.Enlistment;
 import java.util.Optional;
 import javax.sql.DataSource;
+import okhttp3.Call;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
@@ -21,11 +22,11 @@ final class MySqlTccStore extends TccStore {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlTccStore.class);
 
     MySqlTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
-        super(dataSource, owner, table, fence);
+        super(dataSource, new MySqlTableSql(), owner, table, fence);
     }
 
     @Override
-    boolean insert(Enlistment enlistment, String name, State state, String arguments) {
+    public boolean insert(Enlistment enlistment, String name, State state, String arguments) {
         BranchKey key = enlistment.branch();
         try {
             jdbc.update(
@@ -48,7 +49,7 @@ final class MySqlTccStore extends TccStore {
     }
 
     @Override
-    Optional<Call> close(BranchKey key, State finalState) {
+    public Optional<Call> close(BranchKey key, State finalState) {
         Optional<Call> call =
                 jdbc
                         .query(lockOpenSql(finalState), TccStore::mapCall, keyParameters(key, owner.clusterOf(key)))
@@ -63,7 +64,7 @@ final class MySqlTccStore extends TccStore {
 
     /** Avoids {@code on duplicate key update}, which needs the UPDATE privilege on the fence. */
     @Override
-    void insertFenceRow(BranchKey key, State finalState) {
+    public void insertFenceRow(BranchKey key, State finalState) {
         try {
             insertFenceRow(key, finalState, "");
         } catch (DuplicateKeyException exists) {
@@ -72,17 +73,12 @@ final class MySqlTccStore extends TccStore {
     }
 
     @Override
-    PurgeSql purgeSql() {
-        return PurgeSql.MYSQL;
-    }
-
-    @Override
-    boolean isKnownIntact() {
+    protected boolean isKnownIntact() {
         return false;
     }
 
     @Override
-    Runnable limitLockWaits() {
+    public Runnable limitLockWaits() {
         jdbc.execute(set("@concordat_tcc_{v} = @@session.{v}, session {v} = cast(least(@@session.{v}, "
                 + HANDLER_WAIT_SECONDS + ") as unsigned)"));
         return () -> jdbc.execute((StatementCallback<Boolean>) statement -> {
@@ -98,19 +94,8 @@ final class MySqlTccStore extends TccStore {
                 + assignment.replace("{v}", "lock_wait_timeout");
     }
 
-    /** InnoDB's durability is a setting of the server. */
     @Override
-    String durableCommitClause() {
-        return "";
-    }
-
-    @Override
-    String ifAbsentClause() {
-        return "on duplicate key update branch = branch";
-    }
-
-    @Override
-    String ageExpression() {
-        return "timestampdiff(microsecond, created_at, utc_timestamp(6)) div 1000";
+    protected String ageExpression() {
+        return sql().ageMillis("created_at");
     }
 }

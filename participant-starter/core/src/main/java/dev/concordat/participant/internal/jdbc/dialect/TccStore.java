@@ -1,9 +1,8 @@
-package dev.concordat.participant.internal.tcc;
+package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.StepIds;
-import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
@@ -25,10 +24,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * table's key. The fence table gets a row only when a branch is closed, so its rows mean the same as for a prepared branch.
  * Thread-safe.
  */
-abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
+public abstract class TccStore {
 
-    static final String KEY = "transaction_id = ? and branch = ? and participant = ?";
-    static final String OPEN = "state in ('trying', 'tried')";
+    protected static final String KEY = "transaction_id = ? and branch = ? and participant = ?";
+    public static final String OPEN = "state in ('trying', 'tried')";
     /**
      * The state, for conditions beside {@link #KEY}. On the bare column, PostgreSQL prefers the index of open records to the key,
      * and reads all of them.
@@ -40,40 +39,41 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     private static final String IS_WAITING_STEP =
             "(branch like '" + StepIds.likePattern() + "' and failures = 0 and resolution is null)";
-    static final String COLUMNS =
+    public static final String COLUMNS =
             "(transaction_id, branch, participant, coordinator, name, state, arguments, timeout_ms)";
-    static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
+    protected static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
 
     /** Limits the wait for a try or handler that holds the row; the order is then retried. */
     private static final int WAIT_SECONDS = 3;
 
     /** Limits each lock wait of a handler, which is then retried. */
-    static final int HANDLER_WAIT_SECONDS = 3;
+    protected static final int HANDLER_WAIT_SECONDS = 3;
 
     private static final int OVERDUE_MILLIS = 1_000;
     private static final int MAX_LISTED = 10_000;
     private static final int MAX_ERROR = 500;
 
-    final JdbcTemplate jdbc;
-    final Gid.Owner owner;
-    final String table;
-    final String fence;
+    protected final JdbcTemplate jdbc;
+    protected final Gid.Owner owner;
+    public final String table;
+    public final String fence;
+    private final TableSql sql;
 
     /** The transaction at which the next listing of waiting steps begins. */
     private volatile String nextSaga = "";
 
     /** The state of a record. Only an external try is visible while it is {@code TRYING}. */
-    enum State {
+    public enum State {
         TRYING,
         TRIED,
         CONFIRMED,
         CANCELLED;
 
-        String text() {
+        public String text() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        String fenceKind() {
+        public String fenceKind() {
             return this == CONFIRMED ? "work" : "tombstone";
         }
     }
@@ -83,7 +83,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      *
      * @param overdue whether it has failed or been open for long enough that an operator may have intervened
      */
-    record Call(String name, String arguments, @Nullable String result, boolean overdue) {}
+    public record Call(
+            String name, String arguments, @Nullable String result, boolean overdue) {}
 
     /**
      * An open branch.
@@ -91,13 +92,13 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      * @param failing whether its handler has failed
      * @param resolution the outcome that an operator has set; null unless the decision was lost
      */
-    record OpenRecord(
+    public record OpenRecord(
             PreparedBranch branch,
             boolean failing,
             @Nullable String resolution) {
 
         /** Whether this is a saga step that only waits for its order, which may take days. */
-        boolean isWaitingStep() {
+        public boolean isWaitingStep() {
             return !failing
                     && resolution == null
                     && StepIds.isStep(branch.branch().branch());
@@ -105,8 +106,9 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** The table names are qualified, because the application may change its schema between transactions. */
-    TccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
+    protected TccStore(DataSource dataSource, TableSql sql, Gid.Owner owner, String table, String fence) {
         this.jdbc = new JdbcTemplate(dataSource);
+        this.sql = sql;
         this.owner = owner;
         this.table = table;
         this.fence = fence;
@@ -114,38 +116,34 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** Inserts the record of a try. Returns false if the branch exists already, or the caller has aborted its request. */
-    abstract boolean insert(Enlistment enlistment, String name, State state, String arguments);
+    public abstract boolean insert(Enlistment enlistment, String name, State state, String arguments);
 
     /** Locks a record that may go to the final state, closes it and writes its fence row. Empty if there is no such record. */
-    abstract Optional<Call> close(BranchKey key, State finalState);
+    public abstract Optional<Call> close(BranchKey key, State finalState);
 
     /**
      * Confirms tried records and writes their fence rows, in one round trip and a transaction of its own. Returns the keys that it
      * has closed: none if the product needs more round trips.
      */
-    Set<BranchKey> confirmAll(List<BranchKey> keys) {
+    public Set<BranchKey> confirmAll(List<BranchKey> keys) {
         return Set.of();
     }
 
-    abstract PurgeSql purgeSql();
+    public final TableSql sql() {
+        return sql;
+    }
 
     /** Whether the driver knows, without a round trip, that no statement of the current transaction has failed. */
-    abstract boolean isKnownIntact();
+    protected abstract boolean isKnownIntact();
 
     /** Limits the lock waits that follow {@link #close}, and returns the action to run before the transaction ends. */
-    abstract Runnable limitLockWaits();
-
-    /** The end of a where clause that makes the transaction's commit durable, whatever the session's settings. */
-    abstract String durableCommitClause();
-
-    /** The clause that makes an insert do nothing if its key exists. */
-    abstract String ifAbsentClause();
+    public abstract Runnable limitLockWaits();
 
     /** The expression for a row's age in milliseconds. */
-    abstract String ageExpression();
+    protected abstract String ageExpression();
 
     /** Returns the name of the branch's method; empty if it has no record or only a tombstone. */
-    final Optional<String> methodName(BranchKey key) {
+    public final Optional<String> methodName(BranchKey key) {
         return jdbc
                 .query(
                         "select name from " + table + " where " + KEY + " and coordinator = ? and name <> ''",
@@ -156,27 +154,27 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** Inserts a cancelled record unless the branch has one. */
-    final void insertTombstone(BranchKey key) {
+    public final void insertTombstone(BranchKey key) {
         jdbc.update(
                 "insert into " + table + " " + COLUMNS
                         + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true"
-                        + durableCommitClause()
-                        + " " + ifAbsentClause(),
+                        + sql.durableClause()
+                        + sql.ifAbsentClause("branch"),
                 keyParameters(key, owner.clusterOf(key)));
     }
 
     /** Inserts the branch's fence row unless it has one. */
-    abstract void insertFenceRow(BranchKey key, State finalState);
+    public abstract void insertFenceRow(BranchKey key, State finalState);
 
     /** Inserts a fence row; {@code onConflict} ends the statement. */
-    final void insertFenceRow(BranchKey key, State finalState, String onConflict) {
+    protected final void insertFenceRow(BranchKey key, State finalState, String onConflict) {
         jdbc.update(
-                "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?) " + onConflict,
+                "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?)" + onConflict,
                 keyParameters(key, owner.clusterOf(key), finalState.fenceKind()));
     }
 
     /** Returns the state of the branch's record; with {@code lock}, once no other transaction holds it. */
-    final Optional<State> state(BranchKey key, boolean lock) {
+    public final Optional<State> state(BranchKey key, boolean lock) {
         return jdbc
                 .query(
                         "select state from " + table + " where " + KEY + " and coordinator = ?"
@@ -191,7 +189,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      * Fails unless the current transaction still holds its write of this state. The application may have caught an error after which
      * the database has rolled that write back, or will do so silently at the commit.
      */
-    final void requireState(BranchKey key, State expected) {
+    public final void requireState(BranchKey key, State expected) {
         if (!isKnownIntact() && state(key, false).orElse(null) != expected) {
             throw new IllegalStateException(
                     "the database rolled the local transaction back after an error that the method caught");
@@ -199,10 +197,10 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** Stores the end of a try; null {@code arguments} keep the stored ones. */
-    final void setTried(BranchKey key, @Nullable String arguments, @Nullable String result) {
+    public final void setTried(BranchKey key, @Nullable String arguments, @Nullable String result) {
         jdbc.update(
                 "update " + table + " set state = 'tried', arguments = coalesce(?, arguments), result = ? where " + KEY
-                        + durableCommitClause(),
+                        + sql.durableClause(),
                 arguments,
                 result,
                 key.transaction().value(),
@@ -210,7 +208,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 participant());
     }
 
-    final void recordFailure(BranchKey key, String error) {
+    public final void recordFailure(BranchKey key, String error) {
         jdbc.update(
                 "update " + table + " set failures = failures + 1, last_error = ? where " + KEY + " and " + IS_OPEN,
                 error.substring(0, Math.min(error.length(), MAX_ERROR)),
@@ -223,7 +221,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      * Lists the open branches. Failing ones and then waiting steps come last, so that they cannot crowd out the others. If the
      * waiting steps exceed the limit, each listing continues where the previous one ended.
      */
-    final List<OpenRecord> listOpen(boolean withWaitingSteps) {
+    public final List<OpenRecord> listOpen(boolean withWaitingSteps) {
         List<OpenRecord> found = queryOpen(withWaitingSteps);
         if (found.size() == MAX_LISTED && found.get(MAX_LISTED - 1).isWaitingStep()) {
             nextSaga = found.get(MAX_LISTED - 1).branch().branch().transaction().value();
@@ -254,34 +252,34 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
-    final String lockOpenSql(State finalState) {
+    protected final String lockOpenSql(State finalState) {
         return "select name, arguments, result, (failures > 0 or " + ageExpression() + " > " + OVERDUE_MILLIS
                 + ") as overdue from " + table + " where " + KEY + " and coordinator = ? and "
                 + (finalState == State.CONFIRMED ? IS_TRIED : IS_OPEN) + " for update";
     }
 
     /** The update that closes a record. It drops the values, which may be personal data. */
-    final String closeRowSql(State finalState) {
+    protected final String closeRowSql(State finalState) {
         return "update " + table + " set state = '" + finalState.text()
-                + "', arguments = null, result = null, last_error = null where " + KEY + durableCommitClause();
+                + "', arguments = null, result = null, last_error = null where " + KEY + sql.durableClause();
     }
 
     /** The query for the fence's tombstone of a request; its parameters are a key's. */
-    final String findTombstoneSql() {
+    protected final String findTombstoneSql() {
         return "select 1 from " + fence + " where " + KEY + " and kind = 'tombstone'";
     }
 
-    static Call mapCall(ResultSet row, int number) throws SQLException {
+    public static Call mapCall(ResultSet row, int number) throws SQLException {
         return new Call(
                 row.getString("name"), row.getString("arguments"), row.getString("result"), row.getBoolean("overdue"));
     }
 
-    final String participant() {
+    protected final String participant() {
         return owner.participant().value();
     }
 
     /** Returns the parameters of {@link #KEY}, followed by further ones. */
-    final Object[] keyParameters(BranchKey key, Object... extra) {
+    public final Object[] keyParameters(BranchKey key, Object... extra) {
         return Stream.concat(
                         Stream.of(key.transaction().value(), key.branch().value(), participant()), Stream.of(extra))
                 .toArray();

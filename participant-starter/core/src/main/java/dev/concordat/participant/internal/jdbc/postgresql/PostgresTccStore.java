@@ -1,11 +1,11 @@
-package dev.concordat.participant.internal.tcc;
+package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialects;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
-import dev.concordat.participant.internal.jdbc.purge.PurgeSql;
+import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.spi.Enlistment;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import okhttp3.Call;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -29,15 +30,15 @@ final class PostgresTccStore extends TccStore {
     private final DataSource dataSource;
 
     PostgresTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
-        super(dataSource, owner, table, fence);
+        super(dataSource, new PostgresTableSql(), owner, table, fence);
         this.dataSource = dataSource;
     }
 
     @Override
-    boolean insert(Enlistment enlistment, String name, State state, String arguments) {
+    public boolean insert(Enlistment enlistment, String name, State state, String arguments) {
         BranchKey key = enlistment.branch();
         String sql = "insert into " + table + " " + COLUMNS + " select ?, ?, ?, ?, ?, ?, ?, ? where not exists ("
-                + findTombstoneSql() + ")" + durableCommitClause() + " " + ifAbsentClause();
+                + findTombstoneSql() + ")" + sql().durableClause() + PostgresTableSql.IF_ABSENT;
         Object[] values = keyParameters(
                 key,
                 owner.clusterOf(key),
@@ -49,12 +50,13 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    Optional<Call> close(BranchKey key, State finalState) {
+    public Optional<Call> close(BranchKey key, State finalState) {
         String sql = "with opened as (" + lockOpenSql(finalState) + "), closed as (" + closeRowSql(finalState)
                 + " and exists (select from opened)),"
-                + " fenced as (insert into " + fence + " " + FENCE_COLUMNS + " select ?, ?, ?, ?, ? from opened "
-                + ifAbsentClause() + ")"
-                + " select *, " + setLocally("lock_timeout", "0", HANDLER_WAIT_SECONDS + "s") + " from opened";
+                + " fenced as (insert into " + fence + " " + FENCE_COLUMNS + " select ?, ?, ?, ?, ? from opened"
+                + PostgresTableSql.IF_ABSENT + ")"
+                + " select *, " + PostgresTableSql.setLocally("lock_timeout", "0", HANDLER_WAIT_SECONDS + "s")
+                + " from opened";
         String cluster = owner.clusterOf(key);
         return jdbc
                 .query(
@@ -70,12 +72,12 @@ final class PostgresTccStore extends TccStore {
 
     /** Skips locked records instead of using a timeout, which could end the wait for a synchronous standby without an error. */
     @Override
-    Set<BranchKey> confirmAll(List<BranchKey> keys) {
+    public Set<BranchKey> confirmAll(List<BranchKey> keys) {
         String sql = "with opened as (" + lockOpenSql(State.CONFIRMED) + " skip locked), closed as ("
                 + closeRowSql(State.CONFIRMED)
                 + " and exists (select from opened) returning transaction_id, branch, participant, coordinator) insert into "
                 + fence + " " + FENCE_COLUMNS
-                + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsentClause();
+                + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed" + PostgresTableSql.IF_ABSENT;
         try (Connection connection = BorrowedConnection.autoCommitting(dataSource);
                 PreparedStatement statement = connection.prepareStatement(sql)) {
             for (BranchKey key : keys) {
@@ -94,17 +96,12 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
-    void insertFenceRow(BranchKey key, State finalState) {
-        insertFenceRow(key, finalState, ifAbsentClause());
+    public void insertFenceRow(BranchKey key, State finalState) {
+        insertFenceRow(key, finalState, PostgresTableSql.IF_ABSENT);
     }
 
     @Override
-    PurgeSql purgeSql() {
-        return PurgeSql.POSTGRESQL;
-    }
-
-    @Override
-    boolean isKnownIntact() {
+    protected boolean isKnownIntact() {
         Connection connection = DataSourceUtils.getConnection(dataSource);
         try {
             return DIALECTS.of(connection).driver(connection).state() == DriverView.State.OPEN;
@@ -117,28 +114,12 @@ final class PostgresTccStore extends TccStore {
 
     /** The statement that closes the record has set the limit, which ends with the transaction. */
     @Override
-    Runnable limitLockWaits() {
+    public Runnable limitLockWaits() {
         return () -> {};
     }
 
     @Override
-    String durableCommitClause() {
-        return " and " + setLocally("synchronous_commit", "off", "on") + " is not null";
-    }
-
-    /** The expression that changes a setting for the current transaction if it has the given value. */
-    private static String setLocally(String name, String from, String to) {
-        return "(select case pg_catalog.current_setting('" + name + "') when '" + from
-                + "' then pg_catalog.set_config('" + name + "', '" + to + "', true) else '' end)";
-    }
-
-    @Override
-    String ifAbsentClause() {
-        return "on conflict do nothing";
-    }
-
-    @Override
-    String ageExpression() {
+    protected String ageExpression() {
         return "(extract(epoch from clock_timestamp() - created_at) * 1000)::bigint";
     }
 
