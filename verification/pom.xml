@@ -45,6 +45,7 @@
         <module>kit</module>
         <module>outbox</module>
         <module>pools</module>
+        <module>libraries</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>
