@@ -3,11 +3,14 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
+import dev.concordat.participant.hibernate.CacheIntegrator;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Letter;
 import dev.concordat.participant.testapp.Letters;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.net.URI;
@@ -16,12 +19,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Map;
+import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.jpa.EntityManagerFactoryBuilder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -128,6 +138,34 @@ class SecondLevelCacheIT {
         order("commit");
 
         await().atMost(WAIT_LIMIT).until(() -> text(1).equals("new"));
+    }
+
+    @Test
+    void registeredFactoryThatIsNotABeanHidesPreparedChanges() throws Exception {
+        LocalContainerEntityManagerFactoryBean builder = app.bean(EntityManagerFactoryBuilder.class)
+                .dataSource(app.bean(DataSource.class))
+                .packages(Letter.class)
+                // The factory closes its cache manager, so it needs its own.
+                .properties(
+                        Map.of("hibernate.javax.cache.cache_manager", new CaffeineCachingProvider().getCacheManager()))
+                .build();
+        builder.afterPropertiesSet();
+        try (EntityManagerFactory factory = builder.getNativeEntityManagerFactory()) {
+            CacheIntegrator.register(factory.unwrap(SessionFactoryImplementor.class));
+            factory.runInTransaction(entities -> entities.persist(new Letter(1, "old")));
+            assertThat(factory.getCache().contains(Letter.class, 1L)).isTrue();
+            EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(factory);
+            TransactionTemplate local = new TransactionTemplate(new JpaTransactionManager(factory));
+
+            app.bean(Journeys.class)
+                    .run(() -> local.executeWithoutResult(
+                            status -> shared.find(Letter.class, 1L).setText("new")));
+
+            assertThat(shared.find(Letter.class, 1L).getText()).isEqualTo("old");
+            order("commit");
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> shared.find(Letter.class, 1L).getText().equals("new"));
+        }
     }
 
     @Test

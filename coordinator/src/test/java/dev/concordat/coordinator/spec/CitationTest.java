@@ -44,6 +44,10 @@ class CitationTest {
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
 
+    /** Matches a row whose behaviour, after the first cell, is to participate or to be rejected. */
+    private static final Pattern CLAIM = Pattern.compile(
+            " \\| .*\\b(participates?|reject(s|ed)|refuse[sd]|fails?|aborts?|rolled back|a branch|stored|works?)\\b");
+
     /** Matches a type name of several words at the start of a code span, or a test in a Maven command. */
     private static final Pattern TYPE = Pattern.compile("(?:`@?|-D(?:it\\.)?test=)([A-Z][a-z0-9]+[A-Z]\\w*)\\b(?!\\*)");
 
@@ -64,8 +68,6 @@ class CitationTest {
             "RollbackException",
             "RootContext",
             "SchedulerLock",
-            "ThreadPoolBulkhead",
-            "TimeLimiter",
             "TwoPhaseBusinessAction",
             "UserTransaction");
 
@@ -132,6 +134,20 @@ class CitationTest {
             }
         }
         assertThat(missing).isEmpty();
+    }
+
+    /** A table without a column for tests names them in the text of its section. */
+    @Test
+    void everyClaimOfCompatibilityNamesATest() throws IOException {
+        List<String> untested = new ArrayList<>();
+        for (String section : Files.readString(DOCS.resolve("compatibility.md")).split("\n#+ ", -1)) {
+            boolean hasColumn = section.contains("| test |");
+            section.lines()
+                    .filter(line -> line.startsWith("| ") && CLAIM.matcher(line).find())
+                    .filter(row -> !TEST.matcher(hasColumn ? row : section).find())
+                    .forEach(untested::add);
+        }
+        assertThat(untested).isEmpty();
     }
 
     @Test

@@ -191,6 +191,13 @@ class CallsController {
                 .build();
     }
 
+    @PostMapping("/see-own-address")
+    ResponseEntity<Void> seeOwnAddress(HttpServletRequest request) {
+        return ResponseEntity.status(HttpStatus.SEE_OTHER)
+                .location(URI.create(request.getRequestURL().toString()).resolve("/shown"))
+                .build();
+    }
+
     @PostMapping("/see-other-at-once/{text}")
     void seeOtherAtOnce(@PathVariable("text") String text, HttpServletResponse response) throws IOException {
         notes.write(text);

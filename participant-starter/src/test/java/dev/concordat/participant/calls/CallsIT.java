@@ -26,8 +26,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
@@ -119,6 +121,20 @@ class CallsIT {
             assertThat(committed()).contains("\"branch\":\"3\"").doesNotContain("\"branch\":\"2\"");
             assertThat(hotel.prepared()).hasSize(1);
             assertThat(hotel.fence()).containsExactly("2 tombstone");
+        }
+
+        @Test
+        void leavesNothingWhenItsFutureIsNeverRead() throws Exception {
+            journeys.run(() -> {
+                notes.write("trip");
+                var unused = CompletableFuture.runAsync(
+                        () -> callHotel("/write-then-fail/room"),
+                        GlobalTransactionContext.wrap(ForkJoinPool.commonPool()));
+            });
+
+            assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("hotel");
+            assertThat(hotel.fence()).containsExactly("2 tombstone");
+            assertThat(hotel.prepared()).isEmpty();
         }
 
         @Test
@@ -382,6 +398,18 @@ class CallsIT {
 
             assertThat(committed()).doesNotContain("hotel");
             assertThat(hotel.prepared()).isEmpty();
+        }
+
+        @Test
+        void failsIfTheLoadBalancerTakesItsHostForAService() {
+            ClientHttpRequestFactory jdk = new JdkClientHttpRequestFactory();
+            RestClient client = balanced(new NonRedirectingRequestFactory(jdk, () -> jdk, true), true);
+
+            assertThatThrownBy(() -> journeys.run(() -> client.post()
+                            .uri("http://hotels/see-own-address")
+                            .retrieve()
+                            .toBodilessEntity()))
+                    .hasMessageContaining("no service is named 127.0.0.1");
         }
 
         private RestClient balanced(ClientHttpRequestFactory factory, boolean balancedBelow) {

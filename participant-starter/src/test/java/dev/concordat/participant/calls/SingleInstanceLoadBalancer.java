@@ -14,6 +14,9 @@ record SingleInstanceLoadBalancer(URI address) implements LoadBalancerClient {
 
     @Override
     public ServiceInstance choose(String service) {
+        if (service.equals(address.getHost())) {
+            throw new IllegalStateException("no service is named " + service);
+        }
         return new DefaultServiceInstance("one", service, address.getHost(), address.getPort(), false);
     }
 

@@ -9,6 +9,7 @@ import feign.Feign;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
@@ -46,6 +47,7 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import reactor.core.publisher.Mono;
 import retrofit2.Call;
 import retrofit2.Converter;
+import retrofit2.Invocation;
 import retrofit2.Retrofit;
 import retrofit2.http.GET;
 import retrofit2.http.Url;
@@ -188,6 +190,20 @@ class OuterFailuresTest {
                                         : rooms.get("/garbled").execute().body())
                         .isNull())
                 .hasMessageContaining("{{");
+        assertThat(transaction.abortCause()).isEqualTo("lost-call");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Creates the tag of older versions.
+    void strictModeRejectsAWriteThroughAnOlderRetrofit() throws NoSuchMethodException {
+        transaction.calls.setEnvironment(new MockEnvironment().withProperty("concordat.strict", "true"));
+        Invocation withoutInstance = Invocation.of(RetrofitRooms.class.getMethod("get", String.class), List.of());
+        Request request = new Request.Builder()
+                .url(ok.toString())
+                .tag(Invocation.class, withoutInstance)
+                .build();
+
+        assertThatThrownBy(() -> okHttp().newCall(request).execute()).hasMessageContaining("Use Retrofit 3");
         assertThat(transaction.abortCause()).isEqualTo("lost-call");
     }
 

@@ -2,6 +2,8 @@ package dev.concordat.verification.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.RETURNS_MOCKS;
+import static org.mockito.Mockito.mock;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
@@ -15,17 +17,24 @@ import dev.concordat.test.PublishedMessage;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresServer;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.Session;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.core.MessageProperties;
 import org.springframework.amqp.rabbit.connection.CorrelationData;
+import org.springframework.amqp.rabbit.connection.SimpleRoutingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jms.connection.JmsTransactionManager;
+import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.test.annotation.DirtiesContext;
@@ -39,7 +48,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** No broker runs: the kit records the messages of all three templates. */
-@SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
+@SpringBootTest(properties = {"concordat.strict=true", "spring.autoconfigure.exclude=" + Shop.JPA})
 @ConcordatTest(stubbedBrokers = true)
 @Import(StubbedBrokersIT.Endpoint.class)
 @DirtiesContext
@@ -99,6 +108,48 @@ class StubbedBrokersIT {
                 .containsExactly("  1", " route 2", "exchange route 3", " route 4");
         assertThat(concordat.publishedMessages().get(2).headers()).containsEntry("added", "1");
         assertThat(correlation.getFuture()).isDone();
+    }
+
+    @Test
+    void rejectsWhatCannotBeStored(@Autowired JmsTemplate jms) {
+        assertRejected("execute needs the broker", () -> rabbit.execute(channel -> true));
+        assertRejected("invoke needs the broker", () -> rabbit.invoke(operations -> true));
+        assertRejected("StreamMessage", () -> jms.send("queue", Session::createStreamMessage));
+        assertRejected(
+                "asynchronous send",
+                () -> jms.execute("queue", (session, producer) -> {
+                    producer.send(session.createMessage(), mock(CompletionListener.class));
+                    return true;
+                }));
+    }
+
+    @Test
+    void rejectsARoutingConnectionFactory(@Autowired AutowireCapableBeanFactory beans) {
+        RabbitTemplate routing = (RabbitTemplate)
+                beans.initializeBean(new RabbitTemplate(new SimpleRoutingConnectionFactory()), "routing");
+
+        assertRejected("routing connection factory", () -> routing.convertAndSend("1"));
+    }
+
+    @Test
+    void strictModeRejectsATemplateOrManagerThatIsNotABean(
+            @Autowired JmsTemplate jms, @Autowired AutowireCapableBeanFactory beans) {
+        ConnectionFactory broker = mock(ConnectionFactory.class, RETURNS_MOCKS);
+        ConnectionFactory bean =
+                (ConnectionFactory) beans.initializeBean(new SingleConnectionFactory(broker), "factory");
+        TransactionTemplate untracked = new TransactionTemplate(new JmsTransactionManager(broker));
+
+        assertRejected("bypass the outbox", () -> new JmsTemplate(bean).convertAndSend("queue", "1"));
+        assertRejected(
+                "Declare the manager as a bean",
+                () -> untracked.executeWithoutResult(status -> jms.convertAndSend("queue", "1")));
+    }
+
+    private void assertRejected(String reason, Runnable send) {
+        assertThatThrownBy(() -> work.global(send))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining(reason);
+        assertThat(concordat.publishedMessages()).isEmpty();
     }
 
     @Test

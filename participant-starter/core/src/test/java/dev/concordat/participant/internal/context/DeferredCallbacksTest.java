@@ -131,6 +131,25 @@ class DeferredCallbacksTest {
     }
 
     @Test
+    void cleanUpFollowsItsAfterCommitToTheCallbackThread() {
+        inTransaction(() -> register(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                received.add("sent");
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                received.add("cleaned by " + Thread.currentThread().getName());
+            }
+        }));
+
+        callbacks.fire(KEY, true);
+
+        awaitReceived("sent", "cleaned by concordat-after-outcome-1");
+    }
+
+    @Test
     void duplicateOutcomeRunsCallbacksOnce() {
         inTransaction(() -> register(new AfterCommitCallback()));
 

@@ -12,6 +12,7 @@ import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.NonClosingConnection;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.PostgresServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -401,6 +403,32 @@ class StatementsIT {
                 .hasMessageContaining("branch 1 cannot be prepared")
                 .hasMessageContaining(cells[1]);
         assertThat(fixture.notes()).isEmpty();
+    }
+
+    /** It has its own server, because only a superuser can create the extension. */
+    @Test
+    @Tag("long")
+    void foreignTableIsRejectedOnlyInABranchThatWrites() throws Exception {
+        try (LocalPostgres server = LocalPostgres.start()) {
+            Database admin = server.admin();
+            JdbcFixture own = new JdbcFixture(admin);
+            own.withTables();
+            own.execute("""
+                    create extension postgres_fdw;
+                    create server self foreign data wrapper postgres_fdw options (host '127.0.0.1', port '%d', dbname '%s');
+                    create user mapping for current_user server self options (user '%s', password '%s');
+                    create foreign table remote (text text) server self options (table_name 'note')
+                    """.formatted(server.port(), admin.name(), admin.user(), admin.password()));
+
+            own.inBranch(connection -> JdbcFixture.execute(connection, "select * from remote"));
+
+            assertThatThrownBy(() -> own.inBranch(connection ->
+                            JdbcFixture.execute(connection, "insert into note select count(*) from remote")))
+                    .isInstanceOf(BranchRefusedException.class)
+                    .hasMessageContaining("read or written a postgres_fdw foreign table");
+            assertThat(own.notes()).isEmpty();
+            assertThat(own.prepared()).isEmpty();
+        }
     }
 
     @Test
