@@ -26,8 +26,11 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The inspector for Jackson 2. */
@@ -160,15 +163,20 @@ final class Jackson2Inspector implements JsonInspector {
 
         private ObjectLayout layout(DeserializationConfig config) {
             if (!(getDelegatee() instanceof BeanDeserializerBase bean)) {
-                return new ObjectLayout(null, null);
+                return new ObjectLayout(Map.class, null, null);
             }
             List<ReadProperty> properties = new ArrayList<>();
             bean.properties()
                     .forEachRemaining(property -> properties.add(ReadProperty.of(
                             property.getName(),
                             property.findAliases(config).stream().map(PropertyName::getSimpleName),
+                            Stream.iterate(property.getType(), Objects::nonNull, JavaType::getContentType)
+                                    .limit(ReadProperty.MAX_DEPTH)
+                                    .filter(type -> !type.isReferenceType())
+                                    .map(JavaType::getRawClass),
                             type -> property.getMember() == null ? null : property.getAnnotation(type))));
             return new ObjectLayout(
+                    bean.handledType(),
                     properties,
                     bean.getObjectIdReader() == null
                             ? null

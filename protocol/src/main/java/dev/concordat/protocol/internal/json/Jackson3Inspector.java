@@ -3,8 +3,11 @@ package dev.concordat.protocol.internal.json;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -175,15 +178,20 @@ final class Jackson3Inspector implements JsonInspector {
 
         private ObjectLayout layout(DeserializationContext context) {
             if (!(getDelegatee() instanceof BeanDeserializerBase bean)) {
-                return new ObjectLayout(null, null);
+                return new ObjectLayout(Map.class, null, null);
             }
             List<ReadProperty> properties = new ArrayList<>();
             bean.properties()
                     .forEachRemaining(property -> properties.add(ReadProperty.of(
                             property.getName(),
                             property.findAliases(context.getConfig()).stream().map(PropertyName::getSimpleName),
+                            Stream.iterate(property.getType(), Objects::nonNull, JavaType::getContentType)
+                                    .limit(ReadProperty.MAX_DEPTH)
+                                    .filter(type -> !type.isReferenceType())
+                                    .map(JavaType::getRawClass),
                             type -> property.getMember() == null ? null : property.getAnnotation(type))));
             return new ObjectLayout(
+                    bean.handledType(),
                     properties,
                     bean.getObjectIdReader(context) == null
                             ? null

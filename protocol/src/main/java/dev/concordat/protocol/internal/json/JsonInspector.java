@@ -37,12 +37,17 @@ public interface JsonInspector {
      * A property that a deserializer reads.
      *
      * @param expected false if the property is declared not to be written
+     * @param types its class, followed by that of its elements at each depth
      */
-    record ReadProperty(String name, List<String> aliases, boolean expected) {
+    record ReadProperty(String name, List<String> aliases, boolean expected, List<Class<?>> types) {
+
+        /** A container may have itself as the type of its elements. */
+        static final int MAX_DEPTH = 8;
 
         static ReadProperty of(
                 String name,
                 Stream<String> aliases,
+                Stream<Class<?>> types,
                 Function<Class<? extends Annotation>, @Nullable Annotation> annotations) {
             boolean writeOnly = annotations.apply(JsonProperty.class) instanceof JsonProperty property
                     && property.access() == JsonProperty.Access.WRITE_ONLY;
@@ -52,7 +57,8 @@ public interface JsonInspector {
                     !writeOnly
                             && annotations.apply(JsonBackReference.class) == null
                             && annotations.apply(JsonUnwrapped.class) == null
-                            && annotations.apply(JacksonInject.class) == null);
+                            && annotations.apply(JacksonInject.class) == null,
+                    types.toList());
         }
     }
 
@@ -63,6 +69,7 @@ public interface JsonInspector {
      * @param idField the field with the id of {@code @JsonIdentityInfo}
      */
     record ObjectLayout(
+            Class<?> type,
             @Nullable List<ReadProperty> properties,
             @Nullable String idField) {}
 

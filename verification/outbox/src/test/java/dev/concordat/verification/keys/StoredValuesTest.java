@@ -233,6 +233,54 @@ class StoredValuesTest {
             @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable
             String pin) {}
 
+    record Cents(int cents) {
+        public int getEuros() {
+            return cents / 100;
+        }
+    }
+
+    record FullName(String first, String last) {
+        public String getName() {
+            return first + " " + last;
+        }
+    }
+
+    record Many(@Nullable List<String> ids) {
+        public @Nullable String getId() {
+            return ids == null ? null : ids.get(0);
+        }
+    }
+
+    record Aging(int cents, @Nullable String note) {
+        public int getDays() {
+            return 2;
+        }
+    }
+
+    record ReadOnly(
+            @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+            String id) {}
+
+    public static class WithoutSetter {
+        int amount;
+
+        public int getCents() {
+            return amount;
+        }
+    }
+
+    record Quoted(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) long value) {}
+
+    record Departure(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) Instant value) {}
+
+    record NeverNull(@Nullable List<String> tags) {
+        NeverNull {
+            tags = tags == null ? List.of() : tags;
+        }
+    }
+
     private static Arguments stored(String text, Class<?> type, Object expected) {
         return Arguments.of(text.replace('\'', '"'), type, expected);
     }
@@ -290,6 +338,18 @@ class StoredValuesTest {
                 stored("{'id':'c1'}", Open.class, "unknown $.id and lacks chargeId"),
                 stored("{'id':'c1','cents':5}", WithoutGetter.class, "unknown $.id and lacks chargeId"),
                 stored("{'note':'n','p_key':'a'}", Flat.class, "unknown $.p_key and lacks p_id"),
+                stored("{'euros':50}", Cents.class, "unknown $.euros and lacks cents"),
+                stored("{'name':'a b'}", FullName.class, "unknown $.name and lacks first, last"),
+                stored("{'id':'a'}", Many.class, "$.id"),
+                stored("{'token':'t','key':'a','payer':{}}", Moved.class, "unknown $.key and lacks $.payer.id"),
+                stored("{'id':'a'}", ReadOnly.class, "$.id"),
+                stored("{'key':'a'}", ReadOnly.class, "unknown $.key and lacks id"),
+                stored("{'cents':5}", WithoutSetter.class, "$.cents is no longer read"),
+                stored("{'value':1767261600000}", Departure.class, "$.value has another type"),
+                stored(
+                        "{'means':[{'id':'a','@type':'cash','removed':1},{'@type':'card'}]}",
+                        Mixed.class,
+                        "lacks token"),
                 stored("'5'", Long.class, "$ has another type"));
     }
 
@@ -320,6 +380,17 @@ class StoredValuesTest {
                         Tagged.class,
                         new Tagged(new Tags(List.of("a", "a")))),
                 stored("{'token':'t','id':'b','payer':{'id':'a'}}", Moved.class, new Moved("t", new Payer("a"))),
+                stored("{'cents':5,'days':1}", Aging.class, new Aging(5, null)),
+                stored("{'value':5}", Quoted.class, new Quoted(5)),
+                stored("{'tags':null}", NeverNull.class, new NeverNull(List.of())),
+                stored("{'value':5.000000000}", Departure.class, new Departure(Instant.ofEpochSecond(5))),
+                stored("{'departure':'1970-01-01T00:00:05Z'}", Timed.class, new Timed(Instant.ofEpochSecond(5))),
+                stored("{'value':'1970-01-01T09:00:00.000+09:00'}", Dated.class, new Dated(Date.from(Instant.EPOCH))),
+                stored("{'value':1767261600000}", Dated.class, new Dated(Date.from(Instant.ofEpochSecond(1767261600)))),
+                stored(
+                        "{'status':'PAID','day':[2026,1,2]}",
+                        Payment.class,
+                        new Payment(Status.PAID, LocalDate.of(2026, 1, 2))),
                 stored("{'old':5}", Small.class, new Small((byte) 5)),
                 stored("{'value':1.50}", Rounded.class, new Rounded(1.5)),
                 stored("{'value':{'2':'b','1':'a'},'removed':1}", Keyed.class, new Keyed(Map.of(1, "a", 2, "b"))),
@@ -327,7 +398,7 @@ class StoredValuesTest {
                 stored("{'p_id':'a','note':'n','removed':1}", Flat.class, new Flat("n", new Payer("a"))),
                 stored("{'token':'1:a','removed':1}", Login.class, new Login(new Salted("a"), null)),
                 stored(
-                        "{'means':[{'id':'a','@type':'cash','removed':1},{'@type':'card'}]}",
+                        "{'means':[{'id':'a','@type':'cash','removed':1},{'@type':'card','token':null}]}",
                         Mixed.class,
                         new Mixed(List.of(new Cash("a"), new Card(null)))),
                 stored("{'status':'SETTLED'}", Settled.class, new Settled(Status.PAID)));

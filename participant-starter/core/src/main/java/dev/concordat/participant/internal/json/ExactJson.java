@@ -75,7 +75,7 @@ public final class ExactJson {
 
     private static String mismatch(Type type, String problem) {
         return "a stored value does not fit this version of " + type.getTypeName() + ": " + problem
-                + ". Restore the field, or mark a renamed one with @JsonAlias(\"oldName\")";
+                + ". Restore the field or the mapper's setting, or mark a renamed field with @JsonAlias(\"oldName\")";
     }
 
     private static String write(Json json, int index, @Nullable Object value, Type type) {
