@@ -9,8 +9,11 @@ import dev.concordat.participant.IdempotencyKeyReusedException;
 import dev.concordat.participant.ResultUnavailableException;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
+import jakarta.servlet.http.Cookie;
 import java.io.ByteArrayInputStream;
+import java.io.StringReader;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.nio.IntBuffer;
 import java.time.Clock;
 import java.time.DayOfWeek;
@@ -35,14 +38,20 @@ import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.activemq.command.ActiveMQMapMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.http.RequestEntity;
 import org.springframework.http.ResponseEntity;
+import org.springframework.mock.web.MockMultipartFile;
+import org.springframework.mock.web.MockPart;
+import org.xml.sax.InputSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -254,11 +263,36 @@ class KeyedArgumentsIT extends KeyedShop {
         return JsonMapper.shared().valueToTree(Map.of("cents", cents, "items", items));
     }
 
+    record Refund(int cents) {}
+
+    record Service(AtomicLong calls, int tenant) {}
+
+    static class Form {
+        @Nullable
+        List<String> lines;
+    }
+
+    private static Object event(int calls, int tenant) {
+        return new Sourced(new Service(new AtomicLong(calls), tenant));
+    }
+
+    private static Object request(String url) {
+        return RequestEntity.post(URI.create(url)).body("a");
+    }
+
+    private static Object file(String name) {
+        return new MockMultipartFile("file", name, null, new byte[1]);
+    }
+
+    private static Object xml(String text) throws Exception {
+        return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(text)));
+    }
+
     private static Arguments values(String name, Object first, Object equal, Object different) {
         return Arguments.argumentSet(name, first, equal, different);
     }
 
-    static Stream<Arguments> values() throws JMSException {
+    static Stream<Arguments> values() throws Exception {
         Currency euro = Currency.getInstance("EUR");
         return Stream.of(
                 values(
@@ -267,6 +301,27 @@ class KeyedArgumentsIT extends KeyedShop {
                         new Money(100, euro),
                         new Money(100, Currency.getInstance("JPY"))),
                 values("class", new Money(1, null), new Money(1, null), new Points(1, null)),
+                values("enclosing class", new Refund(1), new Refund(1), new Before.Refund(1)),
+                values("service with equals", event(1, 1), event(2, 1), event(1, 2)),
+                values(
+                        "position of an empty field",
+                        List.of(new Money(1, null), new Money(1, List.of())),
+                        List.of(new Money(1, null), new Money(1, List.of())),
+                        List.of(new Money(1, List.of()), new Money(1, null))),
+                values("URL", request("//a/1"), request("//b/1"), request("//a/2")),
+                values(
+                        "URL template",
+                        RequestEntity.get("/{id}", 1).build(),
+                        RequestEntity.get("/{id}", 1).build(),
+                        RequestEntity.get("/{id}", 2).build()),
+                values("file name", file("a"), file("a"), file("b")),
+                values(
+                        "part",
+                        new MockPart("a", new byte[1]),
+                        new MockPart("a", new byte[1]),
+                        new MockPart("a", new byte[2])),
+                values("cookie", new Cookie("a", "1"), new Cookie("a", "1"), new Cookie("a", "2")),
+                values("XML", xml("<a b='1' c='2'>1</a>"), xml("<a c='2' b='1'>1</a>"), xml("<a b='1' c='2'>2</a>")),
                 values("empty text", new Money(1, null), new Money(1, null), new Money(1, "")),
                 values("empty field", new Money(1, null), new Money(1, null), new Money(1, Optional.empty())),
                 values("empty list", new Money(1, List.of()), new Money(1, new ArrayList<>()), new Money(1, null)),
@@ -370,6 +425,32 @@ class KeyedArgumentsIT extends KeyedShop {
         compare(new After.Order(1, 0, false, List.of(), Optional.empty()));
 
         assertThat(compare(new Before.Order(1, 0))).isOne();
+    }
+
+    @Test
+    void sourceThatIsABeanIsNotCompared(@Autowired Publisher publisher) {
+        compare(new Sourced(publisher));
+        publisher.sent().add(key);
+
+        assertThat(compare(new Sourced(publisher))).isOne();
+    }
+
+    @Test
+    void collaboratorsOfASourceAreNotRead() {
+        assertThat(compare(new Sourced(new Money(1, jdbc)))).isOne();
+        assertThat(compare(new Sourced(new Money(1, jdbc)))).isOne();
+    }
+
+    @Test
+    void objectWhoseListTheCallInitializedRepeatsIt() {
+        Form form = new Form();
+        calls.count(key, form, () -> {
+            form.lines = new ArrayList<>();
+            return 7;
+        });
+
+        assertThat(compare(form)).isEqualTo(7);
+        assertThat(compare(new Form())).isEqualTo(7);
     }
 
     @Test

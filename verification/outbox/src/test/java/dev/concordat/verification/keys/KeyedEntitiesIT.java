@@ -21,6 +21,7 @@ import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.ResponseEntity;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** A key changes nothing in a call whose arguments or result are JPA entities. */
 class KeyedEntitiesIT extends KeyedShop {
@@ -135,6 +136,27 @@ class KeyedEntitiesIT extends KeyedShop {
 
         assertThat(compare(first)).isEqualTo(7);
         assertThat(compare(named.apply("Ada"))).isEqualTo(7);
+        assertThatThrownBy(() -> compare(named.apply("Bob"))).isInstanceOf(IdempotencyKeyReusedException.class);
+    }
+
+    @Test
+    void unmanagedEntityWithAnIdIsComparedByItsFields() {
+        long id = newCustomer();
+        Function<String, Customer> named = name -> {
+            Customer customer = new Customer();
+            ReflectionTestUtils.setField(customer, "id", id);
+            customer.name = name;
+            return customer;
+        };
+        Customer first = named.apply("Ada");
+        calls.count(key, first, () -> {
+            first.name = "ADA";
+            return 7;
+        });
+
+        assertThat(compare(first)).isEqualTo(7);
+        assertThat(compare(named.apply("Ada"))).isEqualTo(7);
+        assertThat(inView(() -> compare(find(id)))).isEqualTo(7);
         assertThatThrownBy(() -> compare(named.apply("Bob"))).isInstanceOf(IdempotencyKeyReusedException.class);
     }
 

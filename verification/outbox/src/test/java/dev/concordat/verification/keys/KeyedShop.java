@@ -95,6 +95,11 @@ abstract class KeyedShop {
         }
 
         @Bean
+        Publisher publisher() {
+            return new Publisher(new ArrayList<>());
+        }
+
+        @Bean
         Notifier email() {
             return new Notifier();
         }
@@ -172,6 +177,8 @@ abstract class KeyedShop {
             listener.on(source);
         }
     }
+
+    record Publisher(List<String> sent) {}
 
     record Approval(@Positive int cents) {}
 

@@ -7,16 +7,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Identifies JPA entities, and keeps their lazy associations from loading. Thread-safe. */
+/** Identifies the objects that JPA or Spring manages, and keeps lazy associations from loading. Thread-safe. */
 final class Entities {
 
     private static final boolean JPA =
             ClassUtils.isPresent("jakarta.persistence.EntityManagerFactory", Entities.class.getClassLoader());
+
+    private static final boolean SPRING_ORM =
+            ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", Entities.class.getClassLoader());
 
     /** Reads the id of an entity or of its proxy, without loading it. */
     private interface IdReader {
@@ -25,13 +35,32 @@ final class Entities {
     }
 
     private final SingletonSupplier<Map<Class<?>, IdReader>> types;
+    private final BeanFactory beans;
+    private final Map<Class<?>, String[]> beanNames = new ConcurrentHashMap<>();
 
     Entities(BeanFactory beans) {
+        this.beans = beans instanceof ConfigurableApplicationContext context ? context.getBeanFactory() : beans;
         this.types = SingletonSupplier.of(() -> JPA ? Jpa.entityTypes(beans) : Map.of());
     }
 
     boolean isEntity(Object value) {
         return rootType(value) != null;
+    }
+
+    /** Whether an entity's fields may hold the caller's data, because it is neither a proxy nor in a persistence context of this thread. */
+    boolean isUnmanaged(Object entity) {
+        return types.obtain().containsKey(entity.getClass()) && !(SPRING_ORM && Jpa.isManaged(entity));
+    }
+
+    /** Whether the value is a singleton bean, or the target of one. */
+    @SuppressWarnings("ReferenceEquality") // A value may equal a bean.
+    boolean isBean(Object value) {
+        return beans instanceof ConfigurableListableBeanFactory factory
+                && Stream.of(beanNames.computeIfAbsent(
+                                value.getClass(), type -> factory.getBeanNamesForType(type, false, false)))
+                        .map(factory::getSingleton)
+                        .anyMatch(bean ->
+                                bean == value || (bean != null && AopProxyUtils.getSingletonTarget(bean) == value));
     }
 
     /** Returns what identifies an entity that has an id, or an entity's collection; otherwise null. */
@@ -66,6 +95,22 @@ final class Entities {
 
     /** Loaded only if JPA is on the class path. */
     private static final class Jpa {
+
+        static boolean isManaged(Object entity) {
+            return TransactionSynchronizationManager.getResourceMap().values().stream()
+                    .anyMatch(resource -> {
+                        try {
+                            return resource instanceof EntityManagerHolder holder
+                                    && holder.getEntityManager().isOpen()
+                                    // For the class of another persistence unit, contains would mark the transaction as
+                                    // rollback-only.
+                                    && holder.getEntityManager().getMetamodel().entity(entity.getClass()) != null
+                                    && holder.getEntityManager().contains(entity);
+                        } catch (IllegalArgumentException otherUnit) {
+                            return false;
+                        }
+                    });
+        }
 
         static Map<Class<?>, IdReader> entityTypes(BeanFactory beans) {
             Map<Class<?>, IdReader> types = new HashMap<>();

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,54 +25,98 @@ final class Fingerprint {
 
     private static final int MAX_ADDED_FIELDS = 8;
 
+    /** Among the field names of a call with an unmanaged entity. Unless both calls have one, entities are compared by id. */
+    private static final String UNMANAGED = "=unmanaged";
+
     private final List<@Nullable Object> arguments;
     private final Entities entities;
-    private final String hash;
+    private final Hashes byId;
+    private final Hashes byFields;
     private final @Nullable String firstFormat;
-    private final boolean hasNewEntity;
-    private final List<String> fieldNames;
+    private final Set<Object> readEntities;
+    private final boolean hasNullContainer;
+
+    /**
+     * The second format.
+     *
+     * @param exact decides if both calls have the same fields
+     * @param tolerant omits default values, so that a deployment can add a field
+     */
+    private record Hashes(String exact, String tolerant, List<String> fields) {
+        Hashes(ValueGraph graph) {
+            this(graph.exactHash(), graph.hash(field -> true), graph.fieldNames());
+        }
+    }
 
     Fingerprint(List<@Nullable Object> arguments, Entities entities) {
         this.arguments = arguments;
         this.entities = entities;
-        ValueGraph graph = new ValueGraph(arguments, entities, false);
-        this.hash = graph.hash(field -> true);
-        this.hasNewEntity = graph.hasNewEntity();
-        this.fieldNames = graph.fieldNames();
+        ValueGraph graph = new ValueGraph(arguments, entities, false, entities::isUnmanaged);
+        this.byFields = new Hashes(graph);
+        this.byId = graph.hasUnmanagedEntity() ? new Hashes(new ValueGraph(arguments, entities, false)) : byFields;
+        this.readEntities = graph.readEntities();
+        this.hasNullContainer = graph.hasNullContainer();
         ValueGraph first = new ValueGraph(arguments, entities, true);
         this.firstFormat = first.fitsFirstFormat() ? first.hash(field -> false) : null;
     }
 
     /** Returns the value for the column {@code arguments_hash}. */
     String column() {
-        return firstFormat == null ? hash : firstFormat;
+        return firstFormat == null ? byId.tolerant() : firstFormat;
     }
 
-    /** Returns the hashes to store with the result. A retry may pass the very entity that the call has given its id. */
+    /** Returns the hashes to store with the result. A retry may pass the very entity that the call saved, or a list that a getter created. */
     List<String> afterCall() {
-        return hasNewEntity
-                ? List.of(hash, new ValueGraph(arguments, entities, false).hash(field -> true))
-                : List.of(hash);
+        List<Hashes> accepted = new ArrayList<>(List.of(byId, byFields));
+        if (hasNullContainer || !readEntities.isEmpty()) {
+            Hashes after = new Hashes(new ValueGraph(arguments, entities, false));
+            if (!readEntities.isEmpty() || after.tolerant().equals(byId.tolerant())) {
+                accepted.add(after);
+            }
+        }
+        if (!byId.equals(byFields)) {
+            accepted.add(new Hashes(new ValueGraph(arguments, entities, false, readEntities::contains)));
+        }
+        return accepted.stream()
+                .flatMap(each -> Stream.of(each.tolerant(), each.exact()))
+                .distinct()
+                .toList();
     }
 
     /** Returns the names to store with the result, which tell a later call the fields that a deployment has added. */
     List<String> fieldNames() {
-        return fieldNames;
+        return byId.equals(byFields)
+                ? byId.fields()
+                : Stream.concat(byFields.fields().stream(), Stream.of(UNMANAGED))
+                        .toList();
     }
 
     boolean matches(StoredResults.Request stored) {
-        Set<String> fields = Set.copyOf(Objects.requireNonNullElse(stored.fields(), fieldNames));
-        return hasSameEmptyFields(fields)
-                && (stored.arguments().contains(hash)
+        Set<String> fields = Set.copyOf(Objects.requireNonNullElse(stored.fields(), List.of()));
+        boolean unmanaged = fields.contains(UNMANAGED);
+        Hashes own = unmanaged ? byFields : byId;
+        if (stored.arguments().contains(own.exact())) {
+            return true;
+        }
+        return !withoutMarks(fields).equals(withoutMarks(own.fields()))
+                && hasSameEmptyFields(Set.copyOf(own.fields()), fields)
+                && (stored.arguments().contains(own.tolerant())
                         || stored.arguments()
-                                .contains(new ValueGraph(arguments, entities, false)
+                                .contains(new ValueGraph(
+                                                arguments,
+                                                entities,
+                                                false,
+                                                entity -> unmanaged && readEntities.contains(entity))
                                         .withInitialValues(fields)
                                         .hash(field -> true)));
     }
 
-    /** The hash omits both null and empty fields, so that a deployment can add one. In a field of both versions, they differ. */
-    private boolean hasSameEmptyFields(Set<String> stored) {
-        Set<String> own = Set.copyOf(fieldNames);
+    private static List<String> withoutMarks(Collection<String> fields) {
+        return fields.stream().filter(name -> !name.contains("=")).sorted().toList();
+    }
+
+    /** The tolerant hash omits both null and empty fields, so that a deployment can add one. In a field of both versions, they differ. */
+    private static boolean hasSameEmptyFields(Set<String> own, Set<String> stored) {
         return own.stream()
                 .filter(stored::contains)
                 .map(name -> name + ValueGraph.EMPTY_MARK)

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -38,30 +40,41 @@ record ObjectState(Entities entities, boolean firstFormat) {
             "org.springframework.",
             "tools.jackson.");
 
-    /** Passes each part to the consumer, with its field if it has a stable one. */
-    void forEachPart(Object owner, BiConsumer<@Nullable Field, @Nullable Object> parts) {
+    /** Passes on each part, with its field if it has a stable one, and separately what the object captures or has as its source. */
+    void forEachPart(
+            Object owner, BiConsumer<@Nullable Field, @Nullable Object> parts, Consumer<@Nullable Object> captured) {
         if (firstFormat && ValueGraph.isContainer(owner)) {
             return;
         }
-        if (!firstFormat) {
+        if (!firstFormat && owner instanceof EventObject event) {
+            captured.accept(event.getSource());
+        } else if (!firstFormat) {
             inherited(owner).forEach(part -> parts.accept(null, part));
         }
         ReflectionUtils.doWithFields(owner.getClass(), field -> {
             if (!firstFormat && isCaptured(field)) {
-                Object value = field.get(owner);
-                if (isValue(value)) {
-                    parts.accept(null, value);
-                }
+                captured.accept(field.get(owner));
             } else if (!Modifier.isTransient(field.getModifiers()) && ValueComparison.holdsData(field)) {
                 Object value = field.get(owner);
                 if (!isCachedHash(owner, field, value)
                         && (firstFormat
                                 || !(field.getDeclaringClass() == ApplicationEvent.class
                                         || isStorage(owner, field, value)))) {
-                    parts.accept(field, value);
+                    parts.accept(field, value != null && entities.isEntity(owner) ? attribute(field, value) : value);
                 }
             }
         });
+    }
+
+    /** The entity that many others refer to is not part of their data, and EclipseLink's collections load when they are read. */
+    private @Nullable Object attribute(Field field, Object value) {
+        if (value.getClass().getName().startsWith("org.eclipse.persistence.")) {
+            SimpleValues.warnOfSkipped(value.getClass());
+            return null;
+        }
+        return !firstFormat && MergedAnnotations.from(field).isPresent("jakarta.persistence.ManyToOne")
+                ? Objects.requireNonNullElse(entities.reference(value), value)
+                : value;
     }
 
     /** Returns the state of a JDK class, whose fields are not accessible. */
@@ -78,9 +91,6 @@ record ObjectState(Entities entities, boolean firstFormat) {
         }
         if (owner instanceof Throwable failure) {
             return Arrays.asList(failure.getMessage(), failure.getCause());
-        }
-        if (owner instanceof EventObject event) {
-            return Arrays.asList(isValue(event.getSource()) ? event.getSource() : null);
         }
         Class<?> base = owner.getClass();
         while (!ValueComparison.isJdkClass(base)) {
@@ -105,7 +115,7 @@ record ObjectState(Entities entities, boolean firstFormat) {
     }
 
     /** A captured object or the source of an event is often a service or a counter, whose state changes between attempts. */
-    private boolean isValue(@Nullable Object value) {
+    boolean isValue(@Nullable Object value) {
         if (value == null) {
             return true;
         }
@@ -115,7 +125,8 @@ record ObjectState(Entities entities, boolean firstFormat) {
                 || type == byte[].class
                 || entities.isEntity(value)
                 || (!AopUtils.isAopProxy(value)
-                        && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class);
+                        && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class
+                        && (ValueComparison.isJdkClass(type) || !entities.isBean(value)));
         if (!comparable) {
             SimpleValues.warnOfSkipped(type);
         }

@@ -1,16 +1,23 @@
 package dev.concordat.participant.internal.idempotency;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.w3c.dom.Node;
 
 /**
  * Extracts the data from wrappers and from the framework objects that listeners and controllers receive. Offsets, channels and sessions
@@ -18,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Payloads {
 
+    private static final int BLOCK_BYTES = 1 << 20;
+
     private interface Extractor {
         @Nullable
-        Object extract(Class<?> type, Object value) throws ReflectiveOperationException;
+        Object extract(Class<?> type, Object value) throws ReflectiveOperationException, IOException;
     }
 
     /** The first matching rule applies. See {@link Fingerprint} for the formats. */
@@ -44,6 +53,18 @@ final class Payloads {
             new Rule("jakarta.jms.TextMessage", true, getter("getText")),
             new Rule("jakarta.jms.Message", false, (type, value) -> type.getMethod("getBody", Class.class)
                     .invoke(value, Object.class)),
+            new Rule(
+                    "org.springframework.http.RequestEntity$UriTemplateRequestEntity",
+                    false,
+                    getters("getMethod", "getUriTemplate", "getVars", "getVarsMap", "getBody")),
+            new Rule("org.springframework.http.RequestEntity", false, Payloads::request),
+            new Rule("jakarta.servlet.http.Cookie", false, getters("getName", "getValue")),
+            new Rule("jakarta.servlet.http.Part", false, Payloads::part),
+            new Rule("org.w3c.dom.Node", false, (type, value) -> xml((Node) value)),
+            new Rule(
+                    "org.springframework.web.multipart.MultipartFile",
+                    false,
+                    getters("getOriginalFilename", "getBytes")),
             new Rule("org.springframework.http.HttpEntity", true, getter("getBody")),
             new Rule("org.springframework.web.multipart.MultipartFile", true, getter("getBytes")),
             new Rule("java.security.Principal", true, getter("getName")),
@@ -100,7 +121,7 @@ final class Payloads {
             if (match.rule().inFirstFormat() || !firstFormat) {
                 try {
                     return match.rule().extractor().extract(match.type(), value);
-                } catch (ReflectiveOperationException unreadable) {
+                } catch (ReflectiveOperationException | IOException unreadable) {
                     // A StreamMessage has no body, for example. The method reports any other cause when it reads the
                     // value.
                     SimpleValues.warnOfSkipped(value.getClass());
@@ -113,6 +134,55 @@ final class Payloads {
 
     private static Extractor getter(String name) {
         return (type, value) -> type.getMethod(name).invoke(value);
+    }
+
+    private static Extractor getters(String... names) {
+        return (type, value) -> {
+            List<@Nullable Object> parts = new ArrayList<>();
+            for (String name : names) {
+                parts.add(type.getMethod(name).invoke(value));
+            }
+            return parts;
+        };
+    }
+
+    /** Omits the host, because a retry may reach another instance. */
+    private static Object request(Class<?> type, Object request) throws ReflectiveOperationException {
+        URI url = (URI) call(request, "getUrl");
+        return Arrays.asList(
+                call(request, "getMethod"),
+                url.getPath(),
+                url.getQuery(),
+                type.getMethod("getBody").invoke(request));
+    }
+
+    private static Object part(Class<?> type, Object part) throws ReflectiveOperationException, IOException {
+        try (InputStream content =
+                (InputStream) type.getMethod("getInputStream").invoke(part)) {
+            // An upload may be larger than the heap.
+            List<String> blocks = new ArrayList<>();
+            for (byte[] block = content.readNBytes(BLOCK_BYTES);
+                    block.length > 0;
+                    block = content.readNBytes(BLOCK_BYTES)) {
+                blocks.add(Fingerprint.hash(ByteBuffer.wrap(block)));
+            }
+            return Arrays.asList(type.getMethod("getSubmittedFileName").invoke(part), blocks);
+        }
+    }
+
+    private static Object xml(Node node) {
+        Map<String, String> attributes = new HashMap<>();
+        for (int i = 0; node.hasAttributes() && i < node.getAttributes().getLength(); i++) {
+            Node attribute = node.getAttributes().item(i);
+            attributes.put(attribute.getNodeName(), attribute.getNodeValue());
+        }
+        return Arrays.asList(
+                node.getNamespaceURI(),
+                node.getNodeName(),
+                node.getNodeValue(),
+                attributes,
+                Stream.iterate(node.getFirstChild(), Objects::nonNull, Node::getNextSibling)
+                        .toList());
     }
 
     private static byte[] peek(ByteArrayInputStream stream) {

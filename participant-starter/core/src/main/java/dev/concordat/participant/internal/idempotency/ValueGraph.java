@@ -15,6 +15,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,11 @@ final class ValueGraph {
     private final List<@Nullable Object> arguments;
     private final Entities entities;
     private final boolean firstFormat;
+    private final ObjectState state;
     private final IdentityHashMap<Object, Node> known = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Node> knownCaptured = new IdentityHashMap<>();
+    private final Predicate<Object> byFields;
+    private final Set<Object> readEntities = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Node> composites = new ArrayList<>();
     private final Node root;
 
@@ -48,7 +53,8 @@ final class ValueGraph {
     private final Set<Part> initial = new HashSet<>();
 
     private boolean hasReference;
-    private boolean hasNewEntity;
+    private boolean hasUnmanagedEntity;
+    private boolean hasNullContainer;
 
     private record Part(@Nullable Field field, Node node) {}
 
@@ -61,6 +67,9 @@ final class ValueGraph {
         String description;
         int unsortedParts;
 
+        /** Whether it may be a service, of whose parts only values are read. */
+        boolean captured;
+
         Node(@Nullable Object composite, String description) {
             this.composite = composite;
             this.description = description;
@@ -69,10 +78,17 @@ final class ValueGraph {
 
     /** See {@link Fingerprint} for the formats. */
     ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat) {
+        this(arguments, entities, firstFormat, entity -> false);
+    }
+
+    /** Reads the fields of the chosen entities, although they have an id. */
+    ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat, Predicate<Object> byFields) {
+        this.byFields = byFields;
         this.arguments = arguments;
         this.entities = entities;
         this.firstFormat = firstFormat;
-        this.root = node(arguments);
+        this.state = new ObjectState(entities, firstFormat);
+        this.root = node(arguments, false);
         for (int i = 0; i < composites.size(); i++) {
             Node node = composites.get(i);
             // A read-only view can hide a lazy collection.
@@ -89,8 +105,19 @@ final class ValueGraph {
         return !hasReference && acyclic.size() == composites.size();
     }
 
-    boolean hasNewEntity() {
-        return hasNewEntity;
+    /** Returns the entities whose fields were read. */
+    Set<Object> readEntities() {
+        return readEntities;
+    }
+
+    /** Whether one of the {@link #readEntities} has an id. */
+    boolean hasUnmanagedEntity() {
+        return hasUnmanagedEntity;
+    }
+
+    /** Whether a getter may yet fill a field with an empty collection. */
+    boolean hasNullContainer() {
+        return hasNullContainer;
     }
 
     /** Returns the names of all fields, and once more with {@link #EMPTY_MARK} if one is empty. Requires a preceding {@link #hash}. */
@@ -137,42 +164,48 @@ final class ValueGraph {
         Object value = InitialValues.of(Objects.requireNonNull(owner.composite), field);
         ValueGraph graph = new ValueGraph(Collections.singletonList(value), entities, firstFormat);
         var unused = graph.hash(each -> true);
-        return graph.node(value).description;
+        return graph.node(value, false).description;
     }
 
-    private Node node(@Nullable Object value) {
+    private Node node(@Nullable Object value, boolean captured) {
         if (value == null) {
             return new Node(null, SimpleValues.ABSENT);
         }
-        Node node = known.get(value);
+        IdentityHashMap<Object, Node> nodes = captured ? knownCaptured : known;
+        Node node = nodes.get(value);
         if (node == null) {
-            node = newNode(value);
-            known.put(value, node);
+            node = newNode(value, captured);
+            nodes.put(value, node);
         }
         return node;
     }
 
     @SuppressWarnings("ReferenceEquality") // equals is the application's code.
-    private Node newNode(Object value) {
+    private Node newNode(Object value, boolean captured) {
         Object reference = entities.reference(value);
+        if (entities.isEntity(value) && (reference == null || byFields.test(value))) {
+            readEntities.add(value);
+            hasUnmanagedEntity |= reference != null;
+            reference = null;
+        }
         hasReference |= reference != null;
-        hasNewEntity |= reference == null && entities.isEntity(value);
         Object payload = reference == null ? Payloads.of(value, firstFormat) : reference;
         if (payload != value) {
-            return node(payload);
+            return node(payload, captured && reference == null);
         }
         // A callback may differ between attempts, while a lambda inside an argument is part of the request.
         if (value.getClass().isHidden() && (firstFormat || arguments.stream().anyMatch(each -> each == value))) {
             if (value.getClass().getDeclaredFields().length > 0) {
                 SimpleValues.warnOfSkipped(value.getClass());
             }
-            return node(null);
+            return node(null, false);
         }
         String text = SimpleValues.describe(value, firstFormat);
         if (text != null) {
             return new Node(null, text);
         }
         Node node = new Node(value, "");
+        node.captured = captured && !entities.isEntity(value);
         composites.add(node);
         return node;
     }
@@ -189,12 +222,19 @@ final class ValueGraph {
         } else if (ObjectUtils.isArray(value)) {
             Stream.of(ObjectUtils.toObjectArray(value)).forEach(element -> add(node, null, element));
         }
-        new ObjectState(entities, firstFormat)
-                .forEachPart(Objects.requireNonNull(value), (field, part) -> add(node, field, part));
+        state.forEachPart(Objects.requireNonNull(value), (field, part) -> add(node, field, part), part -> {
+            if (state.isValue(part)) {
+                node.parts.add(new Part(null, node(part, true)));
+            }
+        });
     }
 
     private void add(Node node, @Nullable Field field, @Nullable Object value) {
-        node.parts.add(new Part(field, node(value)));
+        hasNullContainer |= value == null
+                && field != null
+                && (Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType()));
+        boolean comparable = !node.captured || ObjectUtils.isArray(value) || state.isValue(value);
+        node.parts.add(new Part(field, node(comparable ? value : null, node.captured)));
     }
 
     static boolean isContainer(Object value) {
@@ -227,7 +267,19 @@ final class ValueGraph {
 
     /** Returns the hash of all values. It omits null fields, and the chosen ones if they are zero, false or empty. */
     String hash(Predicate<Field> omitsDefault) {
-        acyclic.forEach(node -> node.description = describe(node, omitsDefault));
+        return hashWith(omitsDefault, Class::getSimpleName);
+    }
+
+    /** Returns a hash that makes no allowance for a deployment. */
+    String exactHash() {
+        return "="
+                + hashWith(
+                        field -> false,
+                        type -> Objects.requireNonNullElse(type.getCanonicalName(), type.getSimpleName()));
+    }
+
+    private String hashWith(Predicate<Field> omitsDefault, Function<Class<?>, String> names) {
+        acyclic.forEach(node -> node.description = describe(node, omitsDefault, names));
         List<Node> cyclic =
                 composites.stream().filter(node -> node.unsortedParts > 0).toList();
         if (cyclic.isEmpty()) {
@@ -236,8 +288,9 @@ final class ValueGraph {
         // All nodes advance together, so that the result does not depend on where a cycle was entered.
         cyclic.forEach(node -> node.description = "^");
         for (int round = 0; round < CYCLE_ROUNDS; round++) {
-            List<String> next =
-                    cyclic.stream().map(node -> describe(node, omitsDefault)).toList();
+            List<String> next = cyclic.stream()
+                    .map(node -> describe(node, omitsDefault, names))
+                    .toList();
             for (int i = 0; i < next.size(); i++) {
                 cyclic.get(i).description = next.get(i);
             }
@@ -247,7 +300,7 @@ final class ValueGraph {
                 cyclic.stream().map(node -> node.description).distinct().sorted()));
     }
 
-    private String describe(Node node, Predicate<Field> omitsDefault) {
+    private String describe(Node node, Predicate<Field> omitsDefault, Function<Class<?>, String> names) {
         List<String> elements = new ArrayList<>();
         List<String> fields = new ArrayList<>();
         for (Part part : node.parts) {
@@ -263,7 +316,7 @@ final class ValueGraph {
         Object value = node.composite;
         if (value != null && !isContainer(value)) {
             // The name of a lambda's class differs between processes.
-            elements.add(value.getClass().isHidden() ? "" : value.getClass().getSimpleName());
+            elements.add(value.getClass().isHidden() ? "" : names.apply(value.getClass()));
         } else if (isUnordered(value)) {
             elements.sort(null);
         }

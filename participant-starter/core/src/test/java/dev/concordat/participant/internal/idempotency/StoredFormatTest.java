@@ -70,8 +70,15 @@ class StoredFormatTest {
             Fingerprint fingerprint = new Fingerprint(new ArrayList<@Nullable Object>(arguments), ENTITIES);
 
             assertThat(fingerprint.column()).isEqualTo(golden.getProperty("first." + name));
-            assertThat(fingerprint.afterCall()).containsExactly(golden.getProperty("second." + name));
+            assertThat(fingerprint.afterCall()).startsWith(golden.getProperty("second." + name));
         });
+    }
+
+    @Test
+    void exactHashIsStable() {
+        Fingerprint fingerprint = new Fingerprint(Arrays.asList(new Deposit(0, List.of())), ENTITIES);
+
+        assertThat(fingerprint.afterCall()).hasSize(2).endsWith(golden.getProperty("second.exact"));
     }
 
     @Test
@@ -79,7 +86,7 @@ class StoredFormatTest {
         List<@Nullable Object> cycle = new ArrayList<>();
         cycle.add(new Deposit(5, cycle));
 
-        assertThat(new Fingerprint(cycle, ENTITIES).afterCall()).containsExactly(golden.getProperty("second.cycle"));
+        assertThat(new Fingerprint(cycle, ENTITIES).afterCall()).startsWith(golden.getProperty("second.cycle"));
     }
 
     @Test
