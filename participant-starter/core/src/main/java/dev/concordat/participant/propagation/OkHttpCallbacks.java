@@ -1,7 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.http.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.AbstractExecutorService;
@@ -43,12 +43,12 @@ final class OkHttpCallbacks extends AbstractExecutorService {
 
     /** Wraps the executor in place, because the application may hold the dispatcher to cancel calls or change its limits. */
     static void install(Call call) {
-        if (Fields.read(call, "client") instanceof OkHttpClient client) {
+        if (LibraryMember.OKHTTP_CLIENT.getUnlessForeign(call) instanceof OkHttpClient client) {
             Dispatcher dispatcher = client.dispatcher();
             synchronized (dispatcher) {
                 ExecutorService executor = dispatcher.executorService();
                 if (!(executor instanceof OkHttpCallbacks)) {
-                    Fields.write(dispatcher, "executorServiceOrNull", new OkHttpCallbacks(executor));
+                    LibraryMember.OKHTTP_EXECUTOR.set(dispatcher, new OkHttpCallbacks(executor));
                 }
             }
         }

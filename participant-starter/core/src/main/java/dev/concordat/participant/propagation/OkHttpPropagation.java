@@ -4,7 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.http.CallTarget;
-import dev.concordat.participant.internal.http.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,12 +72,12 @@ public final class OkHttpPropagation {
             List<Interceptor> interceptors = new ArrayList<>(client.interceptors());
             interceptors.remove(applicationInterceptor);
             interceptors.add(0, applicationInterceptor);
-            Fields.write(client, "interceptors", List.copyOf(interceptors));
+            LibraryMember.OKHTTP_INTERCEPTORS.set(client, List.copyOf(interceptors));
         });
     }
 
     private Optional<OkHttpClient> misorderedClient(Call call) {
-        return Fields.read(call, "client") instanceof OkHttpClient client
+        return LibraryMember.OKHTTP_CLIENT.getUnlessForeign(call) instanceof OkHttpClient client
                         && client.interceptors().indexOf(applicationInterceptor) > 0
                 ? Optional.of(client)
                 : Optional.empty();

@@ -1,6 +1,6 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.internal.http.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -54,11 +54,17 @@ final class RetrofitConversion {
     }
 
     private static @Nullable Object converterOf(Object invocation) {
-        Object service = Fields.read(invocation, "instance");
-        Object handler =
-                service != null && Proxy.isProxyClass(service.getClass()) ? Proxy.getInvocationHandler(service) : null;
-        return Fields.read(handler, "this$0", "serviceMethodCache") instanceof Map<?, ?> methods
-                ? Fields.read(methods.get(Fields.read(invocation, "method")), "responseConverter")
-                : null;
+        try {
+            Object service = LibraryMember.RETROFIT_SERVICE.get(invocation);
+            Object handler = service != null && Proxy.isProxyClass(service.getClass())
+                    ? Proxy.getInvocationHandler(service)
+                    : null;
+            return LibraryMember.RETROFIT_METHODS.get(LibraryMember.RETROFIT_INSTANCE.get(handler))
+                            instanceof Map<?, ?> methods
+                    ? LibraryMember.RETROFIT_CONVERTER.get(methods.get(LibraryMember.RETROFIT_METHOD.get(invocation)))
+                    : null;
+        } catch (IllegalStateException unsupported) {
+            return null;
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.verification.boot42;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.verification.support.Linkage;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -45,5 +46,15 @@ class LinkageTest {
     void bringsNoSecondJackson() {
         assertThat(ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", null))
                 .isFalse();
+    }
+
+    /** The tests of the core, the pools and the outbox resolve the members of the other libraries, except for Jetty's. */
+    @Test
+    void membersThatAreUsedByNameExist() {
+        assertThat(LibraryMember.values())
+                .filteredOn(member -> !member.resolve())
+                .as("members whose class is missing")
+                .allMatch(member ->
+                        member.name().matches("(SPRING6|JETTY|RETROFIT|MYBATIS|TOMCAT|AGROAL|PROXY|JMS|STREAM)_.*"));
     }
 }

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.List;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 
@@ -16,7 +16,7 @@ public interface OutboxCapture {
                 || !callback.getClass().getName().startsWith("org.springframework.kafka.")) {
             return false;
         }
-        Object factory = new DirectFieldAccessor(callback).getPropertyValue("resourceKey");
+        Object factory = LibraryMember.SPRING_RESOURCE_KEY.get(callback);
         if (factory == null) {
             return false;
         }

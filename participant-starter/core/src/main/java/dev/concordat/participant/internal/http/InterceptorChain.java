@@ -1,11 +1,10 @@
 package dev.concordat.participant.internal.http;
 
-import java.lang.reflect.Field;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Lets a request pass through interceptors more than once on Spring 6, as it does on Spring 7. Spring 6 walks the chain
@@ -14,9 +13,6 @@ import org.springframework.util.ReflectionUtils;
  * reposition the iterator.
  */
 public final class InterceptorChain {
-
-    private static final String SPRING_6_EXECUTION =
-            "org.springframework.http.client.InterceptingClientHttpRequest$InterceptingRequestExecution";
 
     private InterceptorChain() {}
 
@@ -31,28 +27,14 @@ public final class InterceptorChain {
     }
 
     private static void rewind(Object execution, Object interceptor, int offset) {
-        if (!execution.getClass().getName().equals(SPRING_6_EXECUTION)) {
+        if (!LibraryMember.SPRING6_ITERATOR.belongsTo(execution)) {
             return;
         }
-        Object request = read(execution, "this$0");
-        List<?> chain = (List<?>) read(request, "interceptors");
+        Object request = LibraryMember.SPRING6_REQUEST.get(execution);
+        List<?> chain = (List<?>) Objects.requireNonNull(LibraryMember.SPRING_INTERCEPTORS.get(request));
         int index = chain.indexOf(interceptor);
         if (index >= 0) {
-            ReflectionUtils.setField(field(execution, "iterator"), execution, chain.listIterator(index + offset));
+            LibraryMember.SPRING6_ITERATOR.set(execution, chain.listIterator(index + offset));
         }
-    }
-
-    private static Object read(Object owner, String name) {
-        return Objects.requireNonNull(ReflectionUtils.getField(field(owner, name), owner), name);
-    }
-
-    private static Field field(Object owner, String name) {
-        Field field = ReflectionUtils.findField(owner.getClass(), name);
-        if (field == null) {
-            throw new IllegalStateException("This version of spring-web is not supported: "
-                    + owner.getClass().getName() + " has no field " + name);
-        }
-        ReflectionUtils.makeAccessible(field);
-        return field;
     }
 }

@@ -1,13 +1,13 @@
 package dev.concordat.participant.internal.orm;
 
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.support.LibraryMember;
 import jakarta.persistence.EntityManager;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 
@@ -18,8 +18,7 @@ public final class EclipseLinkCacheGuard implements BeanPostProcessor {
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof AbstractEntityManagerFactoryBean factory) {
             @SuppressWarnings("unchecked") // The type of the field, which has no getter.
-            Consumer<EntityManager> own = (Consumer<EntityManager>)
-                    new DirectFieldAccessor(factory).getPropertyValue("entityManagerInitializer");
+            Consumer<EntityManager> own = (Consumer<EntityManager>) LibraryMember.SPRING_JPA_INITIALIZER.get(factory);
             Consumer<EntityManager> check = EclipseLinkCacheGuard::check;
             factory.setEntityManagerInitializer(own == null ? check : check.andThen(own));
         }

@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.orm;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Proxy;
+import java.util.Objects;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.cache.TransactionalCacheManager;
@@ -15,10 +17,6 @@ import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Plugin;
 import org.apache.ibatis.plugin.Signature;
-import org.apache.ibatis.reflection.DefaultReflectorFactory;
-import org.apache.ibatis.reflection.MetaObject;
-import org.apache.ibatis.reflection.ReflectorFactory;
-import org.apache.ibatis.reflection.SystemMetaObject;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
@@ -43,11 +41,11 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
     /** A mock has no configuration. */
     private static void install(@Nullable Configuration configuration) {
         if (configuration != null && configuration.getInterceptors().stream().noneMatch(Installer.class::isInstance)) {
-            configuration.addInterceptor(new Installer(configuration, new DefaultReflectorFactory()));
+            configuration.addInterceptor(new Installer(configuration));
         }
     }
 
-    private record Installer(Configuration configuration, ReflectorFactory reflectors) implements Interceptor {
+    private record Installer(Configuration configuration) implements Interceptor {
 
         @Override
         public Object plugin(Object target) {
@@ -57,21 +55,13 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
             Object executor = target;
             while (Proxy.isProxyClass(executor.getClass())
                     && Proxy.getInvocationHandler(executor) instanceof Plugin plugin) {
-                executor = fieldsOf(plugin).getValue("target");
+                executor = Objects.requireNonNull(LibraryMember.MYBATIS_TARGET.get(plugin));
             }
             if (executor instanceof CachingExecutor) {
-                fieldsOf(executor).setValue("tcm", new SharedCaches());
+                LibraryMember.MYBATIS_CACHES.set(executor, new SharedCaches());
             }
             return Plugin.wrap(
                     target, new SessionCache(executor instanceof CachingExecutor || !configuration.isCacheEnabled()));
-        }
-
-        private MetaObject fieldsOf(Object object) {
-            return MetaObject.forObject(
-                    object,
-                    SystemMetaObject.DEFAULT_OBJECT_FACTORY,
-                    SystemMetaObject.DEFAULT_OBJECT_WRAPPER_FACTORY,
-                    reflectors);
         }
 
         @Override

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.propagation;
 
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.http.ExecChains;
-import dev.concordat.participant.internal.http.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,9 +45,9 @@ public record HttpComponentsBeanPostProcessor(StrictMode mode, Supplier<HttpComp
         Object builder = async
                 ? propagation.get().addTo(HttpAsyncClientBuilder.create())
                 : propagation.get().addTo(HttpClientBuilder.create());
-        return Fields.read(builder, "execInterceptors") instanceof List<?> entries
+        return LibraryMember.APACHE_ENTRIES.get(builder) instanceof List<?> entries
                 ? entries.stream()
-                        .flatMap(entry -> Stream.ofNullable(Fields.read(entry, "interceptor")))
+                        .flatMap(entry -> Stream.ofNullable(LibraryMember.APACHE_INTERCEPTOR.get(entry)))
                         .toList()
                 : List.of();
     }

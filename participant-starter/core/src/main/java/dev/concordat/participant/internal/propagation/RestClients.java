@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.propagation;
 
 import dev.concordat.participant.internal.http.CallFailures;
-import dev.concordat.participant.internal.http.Fields;
 import dev.concordat.participant.internal.http.LoadBalancers;
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class RestClients {
         boolean[] changed = new boolean[1];
         builder.requestInterceptors(chain -> changed[0] = insert(chain, interceptor));
         // The builder has no getter.
-        if (Fields.read(builder, "observationRegistry") instanceof ObservationRegistry registry) {
+        if (LibraryMember.SPRING_OBSERVATIONS.getUnlessForeign(builder) instanceof ObservationRegistry registry) {
             builder.observationRegistry(CallFailures.addTo(registry));
             changed[0] |= registry.equals(ObservationRegistry.NOOP);
         }

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.threads;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
-import dev.concordat.participant.internal.http.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.BeansException;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
@@ -62,7 +60,7 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof ThreadPoolTaskExecutor executor
-                && Fields.read(executor, "threadFactory") instanceof ThreadFactory threads) {
+                && LibraryMember.SPRING_THREAD_FACTORY.get(executor) instanceof ThreadFactory threads) {
             executor.setThreadFactory(new OutsideThreads(threads));
         }
         return bean;
@@ -126,17 +124,7 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
                             + " listed in concordat.threads.excluded-executors, executor={}",
                     name);
         }
-        TaskDecorator existing;
-        try {
-            existing = (TaskDecorator) new DirectFieldAccessor(executor).getPropertyValue("taskDecorator");
-        } catch (BeansException e) {
-            LOG.warn(
-                    "An executor does not propagate global transactions because"
-                            + " its task decorator could not be read, executor={}",
-                    name,
-                    e);
-            return;
-        }
+        TaskDecorator existing = (TaskDecorator) LibraryMember.SPRING_TASK_DECORATOR.get(executor);
         if (!(existing instanceof ChainedDecorator)) {
             setter.accept(new ChainedDecorator(
                     excluded.get().contains(name) ? ExecutorPostProcessor::withoutTransaction : outer, existing));

@@ -1,13 +1,11 @@
 package dev.concordat.outbox.internal.jms;
 
-import dev.concordat.outbox.internal.Fields;
+import dev.concordat.participant.internal.support.LibraryMember;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.lang.reflect.Method;
 import org.springframework.jms.connection.SessionProxy;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Creates producers whose sends wait for the broker. Artemis and ActiveMQ Classic do not wait for non-persistent messages,
@@ -20,15 +18,18 @@ final class BlockingProducers {
     /** The producer bypasses Spring's cache and the pool, so that the application's producers keep their settings. */
     static MessageProducer create(Session session) throws JMSException {
         MessageProducer producer = unwrap(session).createProducer(null);
-        if (producer.getClass().getName().startsWith("org.apache.activemq.")) {
-            Object artemis = Fields.read(producer, "clientProducer");
+        String type = producer.getClass().getName();
+        if (type.startsWith("org.apache.activemq.artemis.")) {
+            Object artemis = LibraryMember.JMS_ARTEMIS_PRODUCER.getUnlessForeign(producer);
             if (artemis != null) {
-                Fields.write(artemis, "blockOnDurableSend", true);
-                Fields.write(artemis, "blockOnNonDurableSend", true);
-            } else if (Fields.read(producer, "sendTimeout") instanceof Integer timeout && timeout <= 0) {
-                // ActiveMQ Classic waits whenever there is a timeout.
-                Fields.write(producer, "sendTimeout", Integer.MAX_VALUE);
+                LibraryMember.JMS_ARTEMIS_DURABLE.set(artemis, true);
+                LibraryMember.JMS_ARTEMIS_NON_DURABLE.set(artemis, true);
             }
+        } else if (type.startsWith("org.apache.activemq.")
+                && LibraryMember.JMS_CLASSIC_TIMEOUT.getUnlessForeign(producer) instanceof Integer timeout
+                && timeout <= 0) {
+            // ActiveMQ Classic waits whenever there is a timeout.
+            LibraryMember.JMS_CLASSIC_TIMEOUT.set(producer, Integer.MAX_VALUE);
         }
         return producer;
     }
@@ -37,8 +38,10 @@ final class BlockingProducers {
         if (session instanceof SessionProxy cached) {
             return unwrap(cached.getTargetSession());
         }
-        Method pooled = ClassUtils.getMethodIfAvailable(session.getClass(), "getInternalSession");
-        return pooled != null && ReflectionUtils.invokeMethod(pooled, session) instanceof Session target
+        // The pools of other libraries have the same method.
+        boolean pooled = LibraryMember.JMS_POOLED_SESSION.belongsTo(session)
+                || ClassUtils.hasMethod(session.getClass(), "getInternalSession");
+        return pooled && LibraryMember.JMS_POOLED_SESSION.get(session) instanceof Session target
                 ? unwrap(target)
                 : session;
     }

@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.kafka;
 import dev.concordat.outbox.OutboxHeaders;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.participant.internal.support.LibraryMember;
 import dev.concordat.protocol.internal.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.serialization.UUIDSerializer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
 
 /**
  * Serializes records as one producer would. It reads the producer's private fields, because the factory that it was given
@@ -48,11 +48,10 @@ final class RecordEncoder<K, V> {
     @SuppressWarnings("unchecked")
     RecordEncoder(Producer<K, V> producer, Map<String, Object> factorySettings, @Nullable String binding) {
         this.binding = binding;
-        DirectFieldAccessor fields = new DirectFieldAccessor(producer);
-        keys = (Serializer<K>) field(fields, "keySerializer");
-        values = (Serializer<V>) field(fields, "valueSerializer");
-        interceptors = (ProducerInterceptors<K, V>) field(fields, "interceptors");
-        ProducerConfig config = (ProducerConfig) field(fields, "producerConfig");
+        keys = (Serializer<K>) field(producer, LibraryMember.KAFKA_KEYS);
+        values = (Serializer<V>) field(producer, LibraryMember.KAFKA_VALUES);
+        interceptors = (ProducerInterceptors<K, V>) field(producer, LibraryMember.KAFKA_INTERCEPTORS);
+        ProducerConfig config = (ProducerConfig) field(producer, LibraryMember.KAFKA_CONFIG);
         maxRequestSize = config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
         partitionerNeedsKey = config.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
                 && REVERSIBLE.contains(keys.getClass());
@@ -63,20 +62,15 @@ final class RecordEncoder<K, V> {
         }
     }
 
-    /** Kafka 4 keeps a serializer in a holder whose field name ends in "Plugin". */
-    private static Object field(DirectFieldAccessor fields, String name) {
-        Object value = fields.isReadableProperty(name) ? fields.getPropertyValue(name) : null;
-        if (value == null
-                && fields.isReadableProperty(name + "Plugin")
-                && fields.getPropertyValue(name + "Plugin") instanceof Supplier<?> plugin) {
-            value = plugin.get();
+    /** Kafka 4 keeps a serializer in a holder. */
+    private static Object field(Object producer, LibraryMember member) {
+        try {
+            Object value = member.get(producer);
+            return Objects.requireNonNull(
+                    value instanceof Supplier<?> holder && !(value instanceof Serializer) ? holder.get() : value);
+        } catch (IllegalStateException e) {
+            throw Outbox.refusal("the outbox cannot serialize for this producer. " + e.getMessage());
         }
-        if (value == null) {
-            throw Outbox.refusal("the outbox cannot serialize for "
-                    + fields.getWrappedClass().getName() + ", which has no field '" + name
-                    + "'. Use the Kafka client that Spring Boot manages");
-        }
-        return value;
     }
 
     Message encode(ProducerRecord<K, V> sent, String channel, String id, Map<String, String> trace) {

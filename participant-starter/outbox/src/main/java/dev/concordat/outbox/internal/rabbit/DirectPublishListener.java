@@ -3,8 +3,8 @@ package dev.concordat.outbox.internal.rabbit;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Command;
 import com.rabbitmq.client.TrafficListener;
-import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.capture.DirectSends;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.Optional;
 import org.springframework.amqp.rabbit.connection.AbstractConnectionFactory;
 
@@ -15,7 +15,7 @@ record DirectPublishListener(TrafficListener next, DirectSends warnings) impleme
         // A mock has no client.
         Optional.ofNullable(factory.getRabbitConnectionFactory())
                 .ifPresent(client -> client.setTrafficListener(new DirectPublishListener(
-                        Fields.read(client, "trafficListener") instanceof TrafficListener existing
+                        LibraryMember.RABBIT_LISTENER.get(client) instanceof TrafficListener existing
                                 ? existing
                                 : TrafficListener.NO_OP,
                         new DirectSends(bean))));

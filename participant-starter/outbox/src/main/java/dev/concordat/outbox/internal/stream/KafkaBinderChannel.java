@@ -1,12 +1,12 @@
 package dev.concordat.outbox.internal.stream;
 
-import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.Receipts;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.kafka.KafkaCapture;
 import dev.concordat.outbox.internal.kafka.KafkaChannel;
 import dev.concordat.outbox.internal.kafka.KafkaEnvelope;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +37,7 @@ final class KafkaBinderChannel implements BinderChannel {
         this.name = name;
         this.binder = binder;
         this.outbox = outbox;
-        if (binder.invoke("getTransactionalProducerFactory") instanceof ProducerFactory<?, ?> shared) {
+        if (LibraryMember.STREAM_KAFKA_TRANSACTIONAL.get(binder.binder()) instanceof ProducerFactory<?, ?> shared) {
             KafkaCapture.install(shared, name, null, outbox);
             transactional = new KafkaChannel(name, shared::getConfigurationProperties);
         } else {
@@ -47,7 +47,7 @@ final class KafkaBinderChannel implements BinderChannel {
 
     @Override
     public boolean capture(Object handler, String destination) {
-        if (!(Fields.read(handler, "kafkaTemplate") instanceof KafkaTemplate<?, ?> template)) {
+        if (!(LibraryMember.STREAM_KAFKA_TEMPLATE.getUnlessForeign(handler) instanceof KafkaTemplate<?, ?> template)) {
             return false;
         }
         ProducerFactory<?, ?> factory = template.getProducerFactory();
@@ -66,8 +66,8 @@ final class KafkaBinderChannel implements BinderChannel {
 
     private Map<String, Object> settings(String binding) {
         String destination = binder.destination(binding);
-        Object factory = binder.invoke(
-                "getProducerFactory", null, binder.producerProperties(binding), destination + ".producer", destination);
+        Object factory = LibraryMember.STREAM_KAFKA_FACTORY.get(
+                binder.binder(), null, binder.producerProperties(binding), destination + ".producer", destination);
         return ((ProducerFactory<?, ?>) Objects.requireNonNull(factory)).getConfigurationProperties();
     }
 

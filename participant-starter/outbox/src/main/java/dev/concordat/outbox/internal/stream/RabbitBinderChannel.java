@@ -1,11 +1,11 @@
 package dev.concordat.outbox.internal.stream;
 
-import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.Receipts;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.rabbit.RabbitCapture;
 import dev.concordat.outbox.internal.rabbit.RabbitChannel;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +20,7 @@ final class RabbitBinderChannel implements BinderChannel {
 
     RabbitBinderChannel(String name, Object binder, Outbox outbox) {
         RabbitTemplate template = new RabbitTemplate(
-                (ConnectionFactory) Objects.requireNonNull(Fields.read(binder, "connectionFactory")));
+                (ConnectionFactory) Objects.requireNonNull(LibraryMember.STREAM_RABBIT_FACTORY.get(binder)));
         template.setUsePublisherConnection(true);
         this.channel = new RabbitChannel(name, template);
         this.outbox = outbox;
@@ -28,12 +28,12 @@ final class RabbitBinderChannel implements BinderChannel {
 
     @Override
     public boolean capture(Object handler, String destination) {
-        if (!(Fields.read(handler, "amqpTemplate") instanceof RabbitTemplate template)) {
+        if (!(LibraryMember.STREAM_AMQP_TEMPLATE.getUnlessForeign(handler) instanceof RabbitTemplate template)) {
             return false;
         }
         RabbitTemplate capturing = RabbitCapture.proxy(template, name(), outbox);
-        Fields.write(handler, "amqpTemplate", capturing);
-        Fields.write(handler, "rabbitTemplate", capturing);
+        LibraryMember.STREAM_AMQP_TEMPLATE.set(handler, capturing);
+        LibraryMember.STREAM_RABBIT_TEMPLATE.set(handler, capturing);
         channel.addSender(template);
         return true;
     }

@@ -1,15 +1,12 @@
 package dev.concordat.outbox.internal.stream;
 
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
 import org.springframework.cloud.stream.binder.ExtendedPropertiesBinder;
 import org.springframework.cloud.stream.config.BindingProperties;
 import org.springframework.cloud.stream.config.BindingServiceProperties;
-import org.springframework.util.ReflectionUtils;
 
 /** A binder with the configuration of its bindings. Its class is used by reflection, because every binder is optional. */
 record StreamBinder(Object binder, BindingServiceProperties properties) {
@@ -35,17 +32,5 @@ record StreamBinder(Object binder, BindingServiceProperties properties) {
                 ((ExtendedPropertiesBinder<?, ?, ?>) binder).getExtendedProducerProperties(binding));
         extended.populateBindingName(binding);
         return extended;
-    }
-
-    @Nullable
-    Object invoke(String name, @Nullable Object... arguments) {
-        Method method = Stream.of(ReflectionUtils.getAllDeclaredMethods(binder.getClass()))
-                .filter(candidate ->
-                        candidate.getName().equals(name) && candidate.getParameterCount() == arguments.length)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("The outbox does not support this version of "
-                        + binder.getClass().getName() + ", which has no method '" + name + "'"));
-        ReflectionUtils.makeAccessible(method);
-        return ReflectionUtils.invokeMethod(method, binder, arguments);
     }
 }

@@ -2,9 +2,9 @@ package dev.concordat.outbox.internal.stream;
 
 import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Channels;
-import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.guard.StrictMode;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,6 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamCapture.class);
     private static final String PREFIX = "stream:";
-    private static final String CUSTOMIZER = "handlerCustomizer";
 
     private final ListableBeanFactory beans;
     private final Map<String, BinderChannel> channels = new ConcurrentHashMap<>();
@@ -72,7 +71,8 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
     @SuppressWarnings("unchecked")
     public void afterBinderContextInitialized(String name, ConfigurableApplicationContext context) {
         Object binder = context.getBean(Binder.class);
-        var application = (ProducerMessageHandlerCustomizer<MessageHandler>) Fields.read(binder, CUSTOMIZER);
+        var application = (ProducerMessageHandlerCustomizer<MessageHandler>)
+                LibraryMember.STREAM_CUSTOMIZER.getUnlessForeign(binder);
         if (application == null) {
             return;
         }
@@ -95,7 +95,7 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
                         destination);
             }
         };
-        Fields.write(binder, CUSTOMIZER, capturing);
+        LibraryMember.STREAM_CUSTOMIZER.set(binder, capturing);
     }
 
     private @Nullable BinderChannel createChannel(String name, Object binder) {

@@ -26,6 +26,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     public EnlistingDataSource(DataSource target, BranchEnlistment enlistment) {
         super(target);
         this.enlistment = enlistment;
+        PoolInternals.requireSupportedVersions();
         this.plainPool = PoolInternals.isPlainPool(target);
         // The application resets a replacement to the defaults below, which need not be those of the pool.
         lazyDataSource.setTargetDataSource(new DelegatingDataSource(target) {

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
-import java.lang.reflect.Field;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.CallableStatement;
@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails a consistent read that gets rows from a DataSource that does not participate. Its writes, and all its work outside
@@ -50,11 +48,8 @@ public final class OutsideSnapshotGuard {
 
     /** Returns a guarded proxy of the DataSource. */
     public DataSource wrap(DataSource dataSource) {
-        Field hikariPool = ReflectionUtils.findField(dataSource.getClass(), "pool");
-        boolean sharesPool = hikariPool != null
-                && hikariPool.getDeclaringClass().getName().equals("com.zaxxer.hikari.HikariDataSource")
-                && keepsClassOf(dataSource)
-                && hikariPool.trySetAccessible();
+        LibraryMember hikariPool = LibraryMember.HIKARI_POOL;
+        boolean sharesPool = hikariPool.belongsTo(dataSource) && keepsClassOf(dataSource);
         return (DataSource) proxy(dataSource, keepsClassOf(dataSource), call -> {
             boolean guarded = call.getMethod().getName().equals("getConnection")
                     && SnapshotGuard.currentRead().isPresent()
@@ -62,7 +57,7 @@ public final class OutsideSnapshotGuard {
             Object result = call.proceed();
             if (sharesPool && call instanceof ProxyMethodInvocation invocation) {
                 // Spring Boot's pool metrics read this field of the bean, which HikariCP sets on first use.
-                Objects.requireNonNull(hikariPool).set(invocation.getProxy(), hikariPool.get(dataSource));
+                hikariPool.set(invocation.getProxy(), hikariPool.get(dataSource));
             }
             return guarded && result instanceof Connection connection ? wrap(connection) : result;
         });

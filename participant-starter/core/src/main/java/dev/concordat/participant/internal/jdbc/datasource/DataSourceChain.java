@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import dev.concordat.participant.internal.jdbc.pool.ApplicationPool;
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,17 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /** Inspects the DataSources behind a DataSource: the targets of wrappers and of routing DataSources. */
 public final class DataSourceChain {
-
-    /** The field that holds the target of a logging proxy. Through them, only some pools can be found by unwrapping. */
-    private static final Map<String, String> PROXY_TARGETS = Map.of(
-            "com.p6spy.engine.spy.P6DataSource", "realDataSource",
-            "net.ttddyy.dsproxy.support.ProxyDataSource", "dataSource");
 
     private DataSourceChain() {}
 
@@ -70,13 +65,12 @@ public final class DataSourceChain {
         }
     }
 
+    /** Through a logging proxy, only some pools can be found by unwrapping. A subclass may use another target. */
     private static @Nullable Object proxyTarget(DataSource dataSource) {
-        String field = PROXY_TARGETS.get(dataSource.getClass().getName());
-        if (field == null) {
-            return null;
-        }
-        DirectFieldAccessor fields = new DirectFieldAccessor(dataSource);
-        return fields.isReadableProperty(field) ? fields.getPropertyValue(field) : null;
+        return LibraryMember.PROXY_DATA_SOURCE.belongsTo(dataSource)
+                        && dataSource.getClass().getName().matches("(com.p6spy|net.ttddyy).*")
+                ? LibraryMember.PROXY_DATA_SOURCE.get(dataSource)
+                : null;
     }
 
     private static Map<Object, DataSource> targets(AbstractRoutingDataSource routing) {

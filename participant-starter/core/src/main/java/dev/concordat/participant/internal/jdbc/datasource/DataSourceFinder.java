@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
@@ -112,15 +113,9 @@ public final class DataSourceFinder {
         } else if (value instanceof NamedParameterJdbcOperations named) {
             addAll(named.getJdbcOperations(), found);
         } else if (value instanceof JdbcClient client) {
-            addAll(operationsOf(client), found);
+            addAll(LibraryMember.SPRING_JDBC_OPERATIONS.getUnlessForeign(client), found);
         } else if (value != null && invokeGetters(value, List.of("getDataSource")) instanceof DataSource dataSource) {
             found.add(dataSource);
         }
-    }
-
-    /** Reads the field by reflection, because Spring's implementation has no accessor for it. */
-    private static @Nullable Object operationsOf(JdbcClient client) {
-        Field field = ReflectionUtils.findField(client.getClass(), null, NamedParameterJdbcOperations.class);
-        return field == null ? null : read(field, client);
     }
 }

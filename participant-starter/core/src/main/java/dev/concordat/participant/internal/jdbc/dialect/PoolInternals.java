@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -9,7 +10,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ClassUtils;
@@ -32,14 +32,26 @@ public final class PoolInternals {
 
     private static final @Nullable Class<?> AGROAL = load("io.agroal.pool.wrapper.ConnectionWrapper");
     private static final @Nullable Class<?> TOMCAT = load("org.apache.tomcat.jdbc.pool.PooledConnection");
-    private static final @Nullable Class<?> DATASOURCE_PROXY = load("net.ttddyy.dsproxy.proxy.ProxyJdbcObject");
-    private static final @Nullable Class<?> P6SPY = load("com.p6spy.engine.wrapper.ConnectionWrapper");
 
     private PoolInternals() {}
 
     private static @Nullable Class<?> load(String name) {
         ClassLoader loader = PoolInternals.class.getClassLoader();
         return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
+    }
+
+    /** Fails for an unsupported version at startup, because the methods below run during cleanup, which must go on. */
+    public static void requireSupportedVersions() {
+        if (AGROAL != null || TOMCAT != null) {
+            List.of(
+                            LibraryMember.SPRING_LAZY_TARGET,
+                            LibraryMember.TOMCAT_DISCARD,
+                            LibraryMember.AGROAL_HANDLER,
+                            LibraryMember.AGROAL_FLUSH,
+                            LibraryMember.PROXY_TARGET,
+                            LibraryMember.PROXY_DELEGATE)
+                    .forEach(LibraryMember::resolve);
+        }
     }
 
     /** Whether a supported pool or logging proxy implements {@code getConnection()}, rather than application code. */
@@ -56,12 +68,12 @@ public final class PoolInternals {
     public static boolean closesPooledConnection(Connection connection) {
         try {
             Object target = isLazy(connection)
-                    ? new DirectFieldAccessor(Proxy.getInvocationHandler(connection)).getPropertyValue("target")
+                    ? LibraryMember.SPRING_LAZY_TARGET.get(Proxy.getInvocationHandler(connection))
                     : loggingProxyTarget(connection);
             return target instanceof Connection inner
                     ? closesPooledConnection(inner)
                     : !(connection instanceof ConnectionProxy) && tomcatConnection(connection) != null;
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.debug("Could not find the target of a connection proxy", e);
             return false;
         }
@@ -97,18 +109,17 @@ public final class PoolInternals {
         try {
             Connection pooled = withoutProxies(connection);
             if (AGROAL != null && AGROAL.isInstance(pooled)) {
-                Object handler = AGROAL.getMethod("getHandler").invoke(pooled);
-                handler.getClass().getMethod("setFlushOnly").invoke(handler);
-            } else if (TOMCAT != null && tomcatConnection(pooled) != null) {
-                TOMCAT.getMethod("setDiscarded", boolean.class).invoke(tomcatConnection(pooled), true);
+                LibraryMember.AGROAL_FLUSH.get(LibraryMember.AGROAL_HANDLER.get(pooled));
+            } else {
+                LibraryMember.TOMCAT_DISCARD.get(tomcatConnection(pooled), true);
             }
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.debug("Could not mark a connection for eviction from its pool", e);
         }
     }
 
     /** {@code unwrap} would skip the pool's own wrapper. */
-    private static Connection withoutProxies(Connection connection) throws ReflectiveOperationException {
+    private static Connection withoutProxies(Connection connection) {
         if (connection instanceof ConnectionProxy proxy) {
             return withoutProxies(proxy.getTargetConnection());
         }
@@ -116,13 +127,10 @@ public final class PoolInternals {
         return logged == null ? connection : withoutProxies(logged);
     }
 
-    private static @Nullable Connection loggingProxyTarget(Connection connection) throws ReflectiveOperationException {
-        if (DATASOURCE_PROXY != null && DATASOURCE_PROXY.isInstance(connection)) {
-            return (Connection) DATASOURCE_PROXY.getMethod("getTarget").invoke(connection);
-        }
-        if (P6SPY != null && P6SPY.isInstance(connection)) {
-            return (Connection) P6SPY.getMethod("getDelegate").invoke(connection);
-        }
-        return null;
+    private static @Nullable Connection loggingProxyTarget(Connection connection) {
+        LibraryMember target = LibraryMember.PROXY_TARGET.belongsTo(connection)
+                ? LibraryMember.PROXY_TARGET
+                : LibraryMember.PROXY_DELEGATE;
+        return target.belongsTo(connection) ? (Connection) target.get(connection) : null;
     }
 }

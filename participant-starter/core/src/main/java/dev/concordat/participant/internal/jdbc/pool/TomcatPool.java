@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.pool;
 
+import dev.concordat.participant.internal.support.LibraryMember;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
@@ -9,7 +10,6 @@ import javax.sql.DataSource;
 import org.apache.tomcat.jdbc.pool.DataSourceProxy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.util.ClassUtils;
 
 /** Adapts Tomcat's pool. */
@@ -70,7 +70,7 @@ final class TomcatPool implements ApplicationPool {
     /** A closed pool looks like one that has not started, and {@code getPool()} would start it again. */
     @Override
     public boolean isClosed() {
-        return wasStarted && new DirectFieldAccessor(pool).getPropertyValue("pool") == null;
+        return wasStarted && LibraryMember.TOMCAT_POOL.get(pool) == null;
     }
 
     @Override
