@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Problem;
 import dev.concordat.participant.internal.incoming.RefusalLog;
 import dev.concordat.participant.internal.incoming.UnverifiedRoute;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
@@ -47,11 +48,7 @@ public final class GrpcServerPropagation implements ServerInterceptor, PriorityO
     private final RefusalLog refusals = new RefusalLog();
 
     /** At most one thread per open call; idle threads exit. They do not inherit the scope of their creator. */
-    private final Executor finisher = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(null, task, "concordat-grpc-response", 0, false);
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Executor finisher = Executors.newCachedThreadPool(DaemonThreads.named("concordat-grpc-response"));
 
     /** For the auto-configuration; applications inject the bean. {@code calls} is empty without a participant name. */
     public GrpcServerPropagation(Supplier<Optional<IncomingCalls>> calls) {

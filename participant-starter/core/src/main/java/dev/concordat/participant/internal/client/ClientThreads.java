@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -22,19 +23,12 @@ final class ClientThreads {
     private final ExecutorService threads;
 
     ClientThreads() {
-        this(ClientThreads::newThread);
+        this(DaemonThreads.named("concordat-client"));
     }
 
     ClientThreads(ThreadFactory factory) {
         this.threads = new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
-    }
-
-    /** The thread outlives the transaction whose call starts it, so it inherits no thread locals. */
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(null, task, "concordat-client", 0, false);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

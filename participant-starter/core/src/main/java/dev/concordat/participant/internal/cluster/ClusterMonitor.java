@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.cluster;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,12 +36,8 @@ public final class ClusterMonitor implements AutoCloseable {
 
     private final Clusters clusters;
     private final ClusterSource source;
-    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, task -> {
-        // Without inherited thread locals: the caller may be inside a global transaction.
-        Thread thread = new Thread(null, task, "concordat-clusters", 0, false);
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor threads =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-clusters"));
     private final ReentrantLock refreshLock = new ReentrantLock();
     private final Set<String> checked = new HashSet<>();
     private final Set<String> unusable = new HashSet<>();

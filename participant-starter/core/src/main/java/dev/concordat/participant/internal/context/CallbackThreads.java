@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,14 +28,14 @@ public final class CallbackThreads implements AutoCloseable {
      * @param shutdownTimeout how long {@link #close} waits for unfinished callbacks
      */
     public CallbackThreads(int size, int queue, Duration shutdownTimeout) {
-        AtomicInteger number = new AtomicInteger();
         this.shutdownTimeout = shutdownTimeout;
-        this.threads =
-                new ThreadPoolExecutor(size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(queue), task -> {
-                    Thread thread = new Thread(task, "concordat-after-outcome-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        this.threads = new ThreadPoolExecutor(
+                size,
+                size,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(queue),
+                DaemonThreads.numbered("concordat-after-outcome-"));
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.internal.client.PollClient;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PollOrder;
@@ -124,11 +125,7 @@ final class OrderPoller {
     }
 
     private void startSlot(PollRequest first) {
-        // The thread outlives the transaction that may start it, so it inherits no thread locals.
-        Thread thread = new Thread(null, () -> run(first), "concordat-poll-" + first.slot(), 0, false);
-        thread.setDaemon(true);
-        thread.start();
-        threads.put(first.slot(), thread);
+        threads.put(first.slot(), DaemonThreads.start("concordat-poll-" + first.slot(), () -> run(first)));
     }
 
     private void run(PollRequest first) {

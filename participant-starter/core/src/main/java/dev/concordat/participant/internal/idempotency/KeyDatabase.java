@@ -16,6 +16,7 @@ import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.ParticipantName;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -117,7 +118,7 @@ public final class KeyDatabase implements SmartInitializingSingleton, Disposable
         try {
             Optional<KeyTable> opened = CompletableFuture.supplyAsync(
                             () -> ExemptWrites.call(() -> open(dataSource)),
-                            task -> new Thread(null, task, "concordat-idempotency-table", 0, false).start())
+                            task -> DaemonThreads.start("concordat-idempotency-table", task))
                     .join();
             opened.ifPresent(keys -> retention.ifPresent(age -> {
                 purges = purged.stream()

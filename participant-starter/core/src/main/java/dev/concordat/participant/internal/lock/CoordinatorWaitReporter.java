@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.lock;
 
 import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.DeadlockView;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.WaitsRequest;
@@ -29,12 +30,13 @@ public final class CoordinatorWaitReporter implements WaitReporter {
     private final ParticipantName participant;
 
     /** At most one thread for each channel, which ends when it is idle. */
-    private final Executor threads =
-            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                Thread thread = new Thread(null, task, "concordat-wait-reports", 0, false);
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final Executor threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("concordat-wait-reports"));
 
     /** Creates a reporter; {@code client} belongs to the default cluster, which has the one graph of all clusters. */
     public CoordinatorWaitReporter(Supplier<LockClient> client, ParticipantName participant) {

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.lock;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -10,11 +11,7 @@ final class LockThreads {
 
     /** Creates a pool of daemon threads that end when idle, and do not inherit a transaction's thread locals. */
     static ScheduledThreadPoolExecutor create(String name, int size) {
-        ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(size, task -> {
-            Thread thread = new Thread(null, task, name, 0, false);
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(size, DaemonThreads.named(name));
         pool.setRemoveOnCancelPolicy(true);
         pool.setKeepAliveTime(1, TimeUnit.MINUTES);
         pool.allowCoreThreadTimeOut(true);

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.recovery;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,11 +20,7 @@ public final class BackgroundWork implements AutoCloseable {
 
     /** Creates a scheduler with up to {@code size} threads, which are started on demand. */
     public BackgroundWork(int size) {
-        this.threads = new ScheduledThreadPoolExecutor(size, task -> {
-            Thread thread = new Thread(task, "concordat-background");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = new ScheduledThreadPoolExecutor(size, DaemonThreads.named("concordat-background"));
         threads.setRemoveOnCancelPolicy(true);
     }
 

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,14 +67,9 @@ public final class ClusterRecovery {
                 continue;
             }
             if (clusters.hasMultiple() && inDoubt.stream().anyMatch(branch -> cluster.owns(branch.branch()))) {
-                Thread thread = new Thread(
-                        null,
-                        () -> BackgroundWork.runSafely("resolve branches in doubt", () -> run(lane, inDoubt)),
+                DaemonThreads.start(
                         "concordat-recovery-" + cluster.id(),
-                        0,
-                        false);
-                thread.setDaemon(true);
-                thread.start();
+                        () -> BackgroundWork.runSafely("resolve branches in doubt", () -> run(lane, inDoubt)));
             } else {
                 run(lane, inDoubt);
             }

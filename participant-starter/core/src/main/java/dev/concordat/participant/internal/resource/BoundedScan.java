@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.resource;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.time.Duration;
@@ -22,12 +23,8 @@ final class BoundedScan {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ParticipantResource resource;
-    private final Executor thread =
-            new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread scanner = new Thread(task, "concordat-scan");
-                scanner.setDaemon(true);
-                return scanner;
-            });
+    private final Executor thread = new ThreadPoolExecutor(
+            0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("concordat-scan"));
     private @Nullable CompletableFuture<List<PreparedBranch>> pendingScan;
 
     BoundedScan(ParticipantResource resource) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import java.time.Duration;
@@ -19,10 +20,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ public final class PhaseTwo implements AutoCloseable {
     private final Duration defaultTimeout;
     private final int threadsPerLane;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
-    private final AtomicInteger threadCounter = new AtomicInteger();
+    private final ThreadFactory threadFactory = DaemonThreads.numbered("concordat-phase-two-");
 
     /**
      * Creates an executor with {@code threadsPerLane} threads per lane of the resource, which returns within {@code defaultTimeout}.
@@ -54,11 +55,12 @@ public final class PhaseTwo implements AutoCloseable {
     /** Creates the pool of one lane, so that an unreachable database blocks only that lane's threads. */
     private ThreadPoolExecutor createPool(String lane) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                threadsPerLane, threadsPerLane, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "concordat-phase-two-" + threadCounter.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                threadsPerLane,
+                threadsPerLane,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                threadFactory);
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Keeps blocked handlers from stopping the others. Orders move to new threads when handlers stall, and a branch whose attempt
@@ -40,15 +40,13 @@ final class RunningHandlers implements AutoCloseable {
         this.laneSize = laneSize;
         this.nanoClock = nanoClock;
         this.blocked = new ExpiringCache<>(MAX_RETRIED, Duration.ofHours(1), nanoClock);
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("concordat-tcc-retry-");
-        threads.setDaemon(true);
         this.retries = new ThreadPoolExecutor(
                 RETRY_THREADS,
                 RETRY_THREADS,
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                threads,
+                DaemonThreads.numbered("concordat-tcc-retry-"),
                 new ThreadPoolExecutor.DiscardPolicy());
         retries.allowCoreThreadTimeOut(true);
     }

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.relay;
 
 import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.store.RelayQueue;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Reads messages and publishes them on worker threads, in one batch per destination. It reads past the destinations that
@@ -68,9 +68,13 @@ final class Dispatcher {
         this.channel = channel;
         this.settings = settings;
         this.onCompletion = onCompletion;
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("concordat-outbox-" + channel.name() + "-");
-        threads.setDaemon(true);
-        workers = new ThreadPoolExecutor(1, kind.threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        workers = new ThreadPoolExecutor(
+                1,
+                kind.threads,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                DaemonThreads.numbered("concordat-outbox-" + channel.name() + "-"));
         workers.allowCoreThreadTimeOut(true);
     }
 

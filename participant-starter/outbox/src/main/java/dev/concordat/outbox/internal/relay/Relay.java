@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.relay;
 import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.store.OutboxStore;
 import dev.concordat.outbox.internal.store.RelayQueue;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +47,7 @@ final class Relay {
         dispatchers = Stream.of(Dispatcher.Kind.values())
                 .map(kind -> new Dispatcher(kind, channel, settings, wakeUps::release))
                 .toList();
-        // The thread outlives the transaction that may start it, so it inherits no thread locals.
-        thread = new Thread(null, this::run, "concordat-outbox-" + channel.name(), 0, false);
-        thread.setDaemon(true);
+        thread = DaemonThreads.named("concordat-outbox-" + channel.name()).newThread(this::run);
     }
 
     void start() {

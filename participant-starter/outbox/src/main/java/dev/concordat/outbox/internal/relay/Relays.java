@@ -5,6 +5,7 @@ import dev.concordat.outbox.internal.Channels;
 import dev.concordat.outbox.internal.store.OutboxStore;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.spi.OutcomeListener;
 import java.time.Duration;
 import java.util.HashSet;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Runs one relay per database and channel, so that an unreachable broker or database delays no other. Thread-safe. */
 public final class Relays implements SmartLifecycle, OutcomeListener {
@@ -58,9 +58,8 @@ public final class Relays implements SmartLifecycle, OutcomeListener {
     @Override
     public synchronized void start() {
         stores.locate();
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("concordat-outbox-");
-        threads.setDaemon(true);
-        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
+        ScheduledExecutorService started =
+                Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("concordat-outbox-"));
         supervisor = started;
         reconcileRoutes();
         var unused = started.scheduleWithFixedDelay(this::reconcileRoutes, 1, 1, TimeUnit.SECONDS);

@@ -1,6 +1,7 @@
 package dev.concordat.test.internal.coordinator;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** A coordinator without a log, on a free loopback port. Participants poll it; it sends no callbacks. Thread-safe. */
 public final class InMemoryCoordinator implements AutoCloseable {
@@ -26,9 +26,7 @@ public final class InMemoryCoordinator implements AutoCloseable {
     /** Starts a coordinator of the given cluster. */
     public InMemoryCoordinator(String cluster) {
         this.cluster = cluster;
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("concordat-test-");
-        factory.setDaemon(true);
-        threads = Executors.newCachedThreadPool(factory);
+        threads = Executors.newCachedThreadPool(DaemonThreads.numbered("concordat-test-"));
         Leases leases = new Leases(cluster);
         Orders orders = new Orders(cluster, leases);
         transactions = new Transactions(new Dispatcher(leases, orders, faults, threads), faults);

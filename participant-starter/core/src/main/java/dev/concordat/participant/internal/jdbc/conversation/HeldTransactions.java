@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.branch.BranchTransaction;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.TransactionId;
@@ -59,11 +60,7 @@ public final class HeldTransactions implements AutoCloseable {
         this.instance = instance;
         this.maxHeld = maxHeld;
         this.callbacks = callbacks;
-        this.scheduler = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "concordat-held-transactions");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.scheduler = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concordat-held-transactions"));
         scheduler.setRemoveOnCancelPolicy(true);
         scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
         scheduler.allowCoreThreadTimeOut(true);

@@ -17,6 +17,7 @@ import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.pool.Login;
 import dev.concordat.participant.internal.recovery.Diagnosis;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
@@ -73,9 +74,7 @@ final class BranchTrial implements OpenBranch.VoteContext {
      */
     Optional<Diagnosis> run() {
         FutureTask<Optional<Diagnosis>> trial = new FutureTask<>(this::execute);
-        Thread thread = new Thread(null, trial, "concordat-trial", 0, false);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.start("concordat-trial", trial);
         try {
             return trial.get(WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.pool;
 
 import dev.concordat.participant.internal.jdbc.connection.FilterBypass;
 import dev.concordat.participant.internal.jdbc.dialect.NoConnectionException;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -58,9 +59,7 @@ public interface DedicatedPool extends DataSource, AutoCloseable {
         public Connection getConnection() throws SQLException {
             CompletableFuture<Connection> result =
                     new CompletableFuture<Connection>().orTimeout(LOGIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            Thread thread = new Thread(null, () -> connect(result), "concordat-connect", 0, false);
-            thread.setDaemon(true);
-            thread.start();
+            DaemonThreads.start("concordat-connect", () -> connect(result));
             try {
                 return FilterBypass.wrap(result.get());
             } catch (ExecutionException e) {

@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ final class LockWaitWatchdog {
 
     /** {@code onTick} runs on the watchdog thread at each tick, and must not block. */
     LockWaitWatchdog(LockInspector inspector, Runnable onTick) {
-        this(inspector, onTick, ConcurrentHashMap.newKeySet(), task -> new Thread(task, "concordat-branch-watch"));
+        this(inspector, onTick, ConcurrentHashMap.newKeySet(), DaemonThreads.named("concordat-branch-watch"));
     }
 
     LockWaitWatchdog(LockInspector inspector, Runnable onTick, Set<StatementWait> branches, ThreadFactory threads) {
@@ -71,9 +72,7 @@ final class LockWaitWatchdog {
     private synchronized void start() {
         if (!running) {
             running = true;
-            Thread thread = threads.newThread(this::watch);
-            thread.setDaemon(true);
-            thread.start();
+            threads.newThread(this::watch).start();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.support.DaemonThreads;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -85,11 +86,7 @@ final class NotifySources {
 
     /** {@code nanoClock} is a monotonic clock, used to reload the catalog periodically. */
     NotifySources(DataSource phaseTwo, LongSupplier nanoClock) {
-        this(phaseTwo, nanoClock, task -> {
-            Thread thread = new Thread(task, "concordat-notifiers");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        this(phaseTwo, nanoClock, task -> DaemonThreads.start("concordat-notifiers", task));
     }
 
     NotifySources(DataSource phaseTwo, LongSupplier nanoClock, Executor background) {

@@ -1,0 +1,34 @@
+package dev.concordat.participant.internal.support;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Creates the starter's threads. They outlive the call that happens to start them, so they inherit none of its thread locals, and
+ * never count as stray threads of its transaction.
+ */
+public final class DaemonThreads {
+
+    private DaemonThreads() {}
+
+    public static ThreadFactory named(String name) {
+        return task -> {
+            Thread thread = new Thread(null, task, name, 0, false);
+            // Newer JDKs would use the system class loader, which does not see the classes of an executable jar.
+            thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    public static ThreadFactory numbered(String prefix) {
+        AtomicInteger count = new AtomicInteger();
+        return task -> named(prefix + count.incrementAndGet()).newThread(task);
+    }
+
+    public static Thread start(String name, Runnable task) {
+        Thread thread = named(name).newThread(task);
+        thread.start();
+        return thread;
+    }
+}
