@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
+import dev.concordat.coordinator.cli.client.Pause;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;

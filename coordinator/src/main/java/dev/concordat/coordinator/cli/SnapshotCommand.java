@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.rules.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Pause;
 import dev.concordat.protocol.CutRequest;
 import dev.concordat.protocol.CutView;
 import dev.concordat.protocol.DatabaseSnapshot;

@@ -4,9 +4,8 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Resolution;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Set;
@@ -91,19 +90,11 @@ record OperatorAction(
      */
     private OperatorAction withDerivedId() {
         String content = String.join("\n", action, "" + operator, "" + transaction, "" + branch, "" + subject);
-        byte[] digest = sha256(content.getBytes(StandardCharsets.UTF_8));
+        byte[] digest = Sha256.newDigest().digest(content.getBytes(StandardCharsets.UTF_8));
         TransactionId derivedId =
                 TransactionId.of(doneAt.toEpochMilli(), Arrays.copyOf(digest, TransactionId.RANDOM_BYTES));
         return new OperatorAction(
                 derivedId.value(), doneAt, action, operator, transaction, branch, outcome, subject, reason);
-    }
-
-    private static byte[] sha256(byte[] text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
-        }
     }
 
     ActionView view() {

@@ -6,6 +6,7 @@ import dev.concordat.coordinator.log.wire.BackupHeaderRecord;
 import dev.concordat.coordinator.log.wire.BackupTrailerRecord;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.protocol.internal.Sha256;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ public final class BackupCodec {
 
     /** Writes a backup. The caller buffers and closes the stream. Needs no lock, because the state is immutable. */
     public static void write(BackupHeader header, CoordinatorState state, OutputStream out) throws IOException {
-        DigestOutputStream digested = new DigestOutputStream(out, sha256());
+        DigestOutputStream digested = new DigestOutputStream(out, Sha256.newDigest());
         digested.write(MAGIC);
         BackupHeaderRecord.newBuilder()
                 .setFormat(FORMAT)
@@ -67,7 +67,7 @@ public final class BackupCodec {
      * @throws UnreadableLogException if the input is not a backup, is incomplete or damaged, or has an unknown format
      */
     public static Backup read(InputStream in) throws IOException {
-        DigestInputStream digested = new DigestInputStream(in, sha256());
+        DigestInputStream digested = new DigestInputStream(in, Sha256.newDigest());
         if (!Arrays.equals(digested.readNBytes(MAGIC.length), MAGIC)) {
             throw new UnreadableLogException("it is not a backup of a coordinator");
         }
@@ -95,7 +95,7 @@ public final class BackupCodec {
      * backup that it is too old to read.
      */
     public static boolean isIntact(Path file) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         long content = Files.size(file) - TRAILER_BYTES;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             byte[] magic = in.readNBytes(MAGIC.length);
@@ -137,13 +137,5 @@ public final class BackupCodec {
                 from.getIndex(),
                 from.getTerm(),
                 new LogTime(from.getTakenAtMillis()));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.ClusterNodes;
+import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -25,10 +26,7 @@ final class LevelWait {
                     || nodes.nodes().values().stream().anyMatch(node -> node.level() < level)) {
                 return false;
             }
-            try {
-                Thread.sleep(POLL_INTERVAL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (!Sleep.unlessInterrupted(POLL_INTERVAL)) {
                 return false;
             }
         }

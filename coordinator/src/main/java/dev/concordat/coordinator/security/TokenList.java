@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.security;
 
+import dev.concordat.protocol.internal.Sha256;
 import dev.concordat.protocol.internal.UserInput;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -124,11 +124,7 @@ final class TokenList implements TokenAuthenticator {
     }
 
     static byte[] digest(byte[] text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Sha256.newDigest().digest(text);
     }
 
     @Override

@@ -1,8 +1,5 @@
 package dev.concordat.protocol.internal;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** The branch qualifier of XA transactions in MySQL and MariaDB. The format is durable: it must never change. */
@@ -29,11 +26,7 @@ public final class XaNames {
 
     /** Returns the first 64 bits of the SHA-256 digest, in hexadecimal. */
     public static String hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        byte[] digest = Sha256.of(text);
+        return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
     }
 }

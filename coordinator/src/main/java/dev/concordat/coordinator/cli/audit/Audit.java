@@ -9,10 +9,10 @@ import dev.concordat.coordinator.cli.client.ClusterTarget;
 import dev.concordat.coordinator.cli.client.ClusterTargets;
 import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Invocation;
+import dev.concordat.coordinator.cli.client.Pause;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.protocol.TransactionId;
 import java.io.PrintStream;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ public final class Audit {
         }
         err.println("checking " + suspects.size() + " transactions again in "
                 + auditOptions.settle().toMillis() / 1000.0 + " s");
-        pause(auditOptions.settle());
+        Pause.sleep(auditOptions.settle());
         List<Finding> secondFindings =
                 AuditRules.evaluate(collector.secondPass(suspects, first.participantDatabases()));
         return new AuditResult(first, AuditRules.confirmed(findings, secondFindings), urls(auditOptions), invocation);
@@ -220,15 +220,6 @@ public final class Audit {
         if (secrets.token() != null) {
             CoordinatorUrls.unencrypted(auditOptions.coordinators())
                     .forEach(url -> err.println("the token goes to " + url + " unencrypted"));
-        }
-    }
-
-    private static void pause(Duration duration) {
-        try {
-            Thread.sleep(duration);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientFailure("It was interrupted", "Try again");
         }
     }
 }

@@ -199,7 +199,7 @@ public final class ClusterClient {
         String problem = "";
         for (int attempt = 0; attempt < ROUNDS * urls.size(); attempt++) {
             if (attempt > 0 && attempt % urls.size() == 0) {
-                pause();
+                Pause.sleep(PAUSE);
             }
             int index = Math.floorMod(preferred.get(), urls.size());
             URI url = urls.get(index);
@@ -281,14 +281,5 @@ public final class ClusterClient {
             case SSLException tlsFailure -> TlsFailure.reason(tlsFailure, TLS_STORES_HINT);
             default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         };
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClientFailure("It was interrupted", "Try again");
-        }
     }
 }

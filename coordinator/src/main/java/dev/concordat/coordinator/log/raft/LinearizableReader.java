@@ -4,6 +4,7 @@ import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogRefusedException.Reason;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.protocol.internal.Sleep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -119,17 +120,9 @@ final class LinearizableReader {
             Thread.currentThread().interrupt();
             return e;
         } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
-            pause();
+            // Avoids a busy loop, because a closed log fails every read immediately.
+            Sleep.unlessInterrupted(RETRY_INTERVAL);
             return e;
-        }
-    }
-
-    /** Avoids a busy loop, because a closed log fails every read immediately. */
-    private static void pause() {
-        try {
-            Thread.sleep(RETRY_INTERVAL);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.web.overload;
 
+import dev.concordat.protocol.internal.Sleep;
 import dev.concordat.protocol.internal.StarterAgent;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -81,7 +83,8 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
         if (event == SocketEvent.OPEN_READ) {
             long now = System.nanoTime();
             Long notBefore = readableAt.get(connection);
-            sleep(notBefore == null ? schedule.newConnectionDelay(now) : notBefore - now);
+            Sleep.unlessInterrupted(
+                    Duration.ofNanos(notBefore == null ? schedule.newConnectionDelay(now) : notBefore - now));
         }
         pendingDelay.remove();
         SocketState state;
@@ -100,14 +103,6 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
             readableAt.remove(connection);
         }
         return state;
-    }
-
-    private static void sleep(long nanos) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.internal.Sleep;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import java.time.Duration;
@@ -164,7 +165,7 @@ final class ClusterCheck {
         Map<Pair, Optional<String>> found = listed.size() < 2 ? Map.of() : compare(listed);
         if (found.entrySet().stream()
                 .anyMatch(pair -> pair.getValue().isPresent() && !conflicts.containsKey(pair.getKey()))) {
-            Map<Pair, Optional<String>> secondPass = pause() ? compare(listed) : Map.of();
+            Map<Pair, Optional<String>> secondPass = Sleep.unlessInterrupted(confirmation) ? compare(listed) : Map.of();
             found.forEach((pair, conflict) -> conflict.flatMap(seen -> secondPass.getOrDefault(pair, Optional.empty()))
                     .ifPresent(confirmed -> conflicts.put(pair, confirmed)));
         }
@@ -225,16 +226,6 @@ final class ClusterCheck {
         } catch (JsonException malformed) {
             LOG.debug("A coordinator's view of its cluster is malformed", malformed);
             return Optional.empty();
-        }
-    }
-
-    private boolean pause() {
-        try {
-            Thread.sleep(confirmation.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

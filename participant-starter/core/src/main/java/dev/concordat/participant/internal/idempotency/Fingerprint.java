@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.protocol.internal.Sha256;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -153,7 +153,7 @@ final class Fingerprint {
 
     /** Returns the SHA-256 hash of the parts and their lengths. */
     static String hash(Stream<String> parts) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         parts.forEachOrdered(part -> {
             ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Character.BYTES * part.length());
             bytes.putInt(part.length()).asCharBuffer().put(part);
@@ -163,16 +163,8 @@ final class Fingerprint {
     }
 
     static String hash(ByteBuffer bytes) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         digest.update(bytes.duplicate());
         return HexFormat.of().formatHex(digest.digest());
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
     }
 }

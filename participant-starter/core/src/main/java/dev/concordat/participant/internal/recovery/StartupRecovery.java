@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -133,7 +134,7 @@ public final class StartupRecovery implements AutoCloseable {
                 warned = true;
                 logWaiting(remaining);
             }
-            if (now >= deadline || !pause()) {
+            if (now >= deadline || !Sleep.unlessInterrupted(POLL_INTERVAL)) {
                 LOG.warn(
                         "Startup continues with branches still in doubt, which are resolved in the background."
                                 + " A schema change of a table that they lock will wait for them, branches={}",
@@ -154,16 +155,6 @@ public final class StartupRecovery implements AutoCloseable {
                         branch.since(),
                         branch.tables());
             }
-        }
-    }
-
-    private static boolean pause() {
-        try {
-            Thread.sleep(POLL_INTERVAL.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 

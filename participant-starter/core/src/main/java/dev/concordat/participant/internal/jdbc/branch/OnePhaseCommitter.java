@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.internal.OnePhase;
+import dev.concordat.protocol.internal.Sleep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -88,7 +89,9 @@ final class OnePhaseCommitter implements OnePhaseOutcome.Fence {
     private OnePhaseCommit.Result recover(Exception failure) {
         long deadline = System.nanoTime() + state.timeouts().decisionBudget().toNanos();
         OnePhaseOutcome outcome = resolve();
-        while (outcome == OnePhaseOutcome.UNKNOWN && System.nanoTime() - deadline < 0 && pause()) {
+        while (outcome == OnePhaseOutcome.UNKNOWN
+                && System.nanoTime() - deadline < 0
+                && Sleep.unlessInterrupted(Duration.ofMillis(RETRY_MILLIS))) {
             outcome = resolve();
         }
         LOG.warn(
@@ -110,16 +113,6 @@ final class OnePhaseCommitter implements OnePhaseOutcome.Fence {
         } catch (RuntimeException e) {
             LOG.debug("Could not check the fence row of a one-phase commit, transaction={}", key.transaction(), e);
             return OnePhaseOutcome.UNKNOWN;
-        }
-    }
-
-    private static boolean pause() {
-        try {
-            Thread.sleep(RETRY_MILLIS);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 

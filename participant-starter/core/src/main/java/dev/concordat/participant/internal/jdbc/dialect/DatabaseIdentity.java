@@ -1,9 +1,7 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
+import dev.concordat.protocol.internal.Sha256;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Identifies a database in a running server, whatever the names by which it is reached: two connections with equal identities
@@ -54,13 +52,9 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
     }
 
     private static String tag(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return TAG_PREFIX
-                    + new BigInteger(1, digest).toString(Character.MAX_RADIX).substring(0, TAG_LENGTH - 1);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        byte[] digest = Sha256.of(text);
+        return TAG_PREFIX
+                + new BigInteger(1, digest).toString(Character.MAX_RADIX).substring(0, TAG_LENGTH - 1);
     }
 
     /** Whether the text has the form of a tag, which call numbers never have. */

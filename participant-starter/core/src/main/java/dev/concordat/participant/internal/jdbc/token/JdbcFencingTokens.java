@@ -7,9 +7,7 @@ import dev.concordat.participant.internal.jdbc.table.FeatureTables;
 import dev.concordat.participant.lock.FencingTokens;
 import dev.concordat.participant.lock.StaleTokenException;
 import dev.concordat.protocol.LockName;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.concordat.protocol.internal.Sha256;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -104,12 +102,6 @@ public final class JdbcFencingTokens implements FencingTokens {
     }
 
     private static String hash(LockName name) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest(name.value().getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(name.value()));
     }
 }
