@@ -1,9 +1,10 @@
 package dev.concordat.coordinator.cut;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.concordat.coordinator.log.CommitGate;
-import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.rest.ClusterId;
@@ -11,15 +12,25 @@ import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CutOrders;
 import dev.concordat.coordinator.runtime.DelayedDeliveries;
 import dev.concordat.coordinator.runtime.PendingAcknowledgements;
+import dev.concordat.protocol.CutRequest;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Wires cuts. */
 @Configuration(proxyBeanMethods = false)
 class CutConfiguration {
+
+    /** Small enough that a relayed request ends before the timeout of the relay's stream. */
+    private static final Duration MARGIN = Duration.ofMillis(400);
+
+    private static final Duration TIMEOUT =
+            CutRequest.MAX_WAIT.plusMillis(CutPlan.TIMEOUT_MILLIS).plus(MARGIN);
 
     @Bean
     CutRunner.Deliveries cutDeliveries(
@@ -47,11 +58,15 @@ class CutConfiguration {
     }
 
     @Bean
-    CutRelay cutRelay(CutRunner runner, SharedRelay shared) {
-        LeaderRelay relay = shared.of(SharedRelay.Topic.CUTS);
-        CutRelay cuts = new CutRelay(runner, relay);
-        relay.serve(cuts::serve);
-        return cuts;
+    TypedRelay<CutCall, CutCall.Response> cutRelay(CutRunner runner, SharedRelay shared) {
+        JsonMapper json = JsonMapper.builder()
+                .changeDefaultPropertyInclusion(always -> JsonInclude.Value.ALL_NON_NULL)
+                .build();
+        return new TypedRelay<>(
+                shared.of(SharedRelay.Topic.CUTS),
+                new TypedRelay.Format<>(json, CutCall.class, CutCall.Response.class, TIMEOUT.plus(MARGIN)),
+                runner::isLeader,
+                call -> runner.submit(call).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Opens the gate at shutdown too, because no further step would. */

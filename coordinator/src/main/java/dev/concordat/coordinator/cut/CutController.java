@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.cut;
 
+import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
@@ -43,11 +44,11 @@ final class CutController {
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration MAX_OPERATOR_TIMEOUT = Duration.ofHours(1);
 
-    private final CutRelay leader;
+    private final TypedRelay<CutCall, CutCall.Response> leader;
     private final Counter served;
     private final Counter failed;
 
-    CutController(CutRelay leader, MeterRegistry meters) {
+    CutController(TypedRelay<CutCall, CutCall.Response> leader, MeterRegistry meters) {
         this.leader = leader;
         this.served = counter(CoordinatorMetric.CUTS_SERVED, meters);
         this.failed = counter(CoordinatorMetric.CUTS_FAILED, meters);

@@ -1,7 +1,8 @@
 package dev.concordat.coordinator.deadlock;
 
-import dev.concordat.coordinator.log.LeaderRelay;
+import dev.concordat.coordinator.deadlock.DeadlockDetector.Findings;
 import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.runtime.AppliedFeed;
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.UUID;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Wires deadlock detection. */
 @Configuration(proxyBeanMethods = false)
@@ -43,11 +45,12 @@ class DeadlockConfiguration {
     }
 
     @Bean
-    DeadlockRelay leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
-        LeaderRelay relay = shared.of(SharedRelay.Topic.DEADLOCKS);
-        DeadlockRelay leader = new DeadlockRelay(detector, relay);
-        relay.serve(leader::serve);
-        return leader;
+    TypedRelay<RelayedRequest, Findings> leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
+        return new TypedRelay<>(
+                shared.of(SharedRelay.Topic.DEADLOCKS),
+                new TypedRelay.Format<>(new JsonMapper(), RelayedRequest.class, Findings.class, Duration.ofSeconds(2)),
+                detector::isLeader,
+                request -> request.report() == null ? detector.recent() : detector.report(request.report()));
     }
 
     /** Reports are most frequent when the system is slowest, as in its first minute of load. */

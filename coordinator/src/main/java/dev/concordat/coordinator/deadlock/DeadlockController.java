@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.deadlock;
 
+import dev.concordat.coordinator.deadlock.DeadlockDetector.Findings;
+import dev.concordat.coordinator.log.TypedRelay;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.auth.Callers;
@@ -23,9 +25,9 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Locks")
 final class DeadlockController {
 
-    private final DeadlockRelay leader;
+    private final TypedRelay<RelayedRequest, Findings> leader;
 
-    DeadlockController(DeadlockRelay leader) {
+    DeadlockController(TypedRelay<RelayedRequest, Findings> leader) {
         this.leader = leader;
     }
 
@@ -61,7 +63,7 @@ final class DeadlockController {
     }
 
     private DeadlockDetector.Findings send(@Nullable WaitsRequest report) {
-        return leader.send(new DeadlockRelay.RelayedRequest(report))
+        return leader.send(new RelayedRequest(report))
                 .orElseThrow(() ->
                         Problem.UNAVAILABLE.because("No leader that detects deadlocks could be reached: try again."));
     }
