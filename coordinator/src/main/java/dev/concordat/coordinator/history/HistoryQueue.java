@@ -73,12 +73,7 @@ public final class HistoryQueue implements LogObserver {
         file.read().forEach(this::add);
     }
 
-    /** Creates a backlog that keeps nothing across restarts. */
-    HistoryQueue(int capacity) {
-        this(capacity, null);
-    }
-
-    private HistoryQueue(int capacity, @Nullable ActionFile file) {
+    HistoryQueue(int capacity, @Nullable ActionFile file) {
         this.capacity = capacity;
         this.file = file;
     }

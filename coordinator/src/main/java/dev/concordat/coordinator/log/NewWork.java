@@ -96,8 +96,4 @@ public final class NewWork {
                                 && transaction.branches().anyMatch(branch -> branch.participant()
                                         .equals(participant)));
     }
-
-    public static boolean startsWork(List<Command> commands) {
-        return commands.stream().anyMatch(NewWork::startsWork);
-    }
 }

@@ -22,13 +22,8 @@ public final class CompletionWatch implements AppliedListener {
     private final BooleanSupplier hasRemoteCallers;
     private final Map<TransactionId, CompletableFuture<Finished>> completions = new ConcurrentHashMap<>();
 
-    /** Creates a watch for a node that receives no forwarded requests. */
-    public CompletionWatch(StateView states) {
-        this(states, () -> false);
-    }
-
     /**
-     * Creates a watch that also takes callers on other nodes into account.
+     * Creates a watch that takes callers on other nodes into account.
      *
      * @param hasRemoteCallers whether other nodes forward requests to this node
      */

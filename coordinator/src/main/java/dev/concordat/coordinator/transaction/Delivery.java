@@ -26,17 +26,4 @@ public record Delivery(
         Decision decision,
         int attempts,
         @Nullable TraceParent trace,
-        boolean step) {
-
-    /** Creates a delivery without a trace, to a branch that is not a step. */
-    public Delivery(
-            TransactionId transaction,
-            BranchId branch,
-            ParticipantName participant,
-            @Nullable String callback,
-            @Nullable String holder,
-            Decision decision,
-            int attempts) {
-        this(transaction, branch, participant, callback, holder, decision, attempts, null, false);
-    }
-}
+        boolean step) {}

@@ -28,11 +28,6 @@ public record Instance(
         databases = List.copyOf(databases);
     }
 
-    /** Creates an instance that receives callbacks and does not name its databases. */
-    public Instance(ParticipantName participant, String instance, String url, LogTime expiresAt) {
-        this(participant, instance, url, expiresAt, null, List.of());
-    }
-
     /** Returns the address of a channel. It contains the participant, so that equal channel names of two participants differ. */
     public static String address(String participant, String channel) {
         return POLL_SCHEME + participant + "/" + channel;
@@ -49,10 +44,5 @@ public record Instance(
 
     public boolean isUp(LogTime now) {
         return now.isBefore(expiresAt);
-    }
-
-    /** Whether the instance reported the database with this id. */
-    public boolean uses(String database) {
-        return databases.stream().anyMatch(ref -> ref.id().equals(database));
     }
 }

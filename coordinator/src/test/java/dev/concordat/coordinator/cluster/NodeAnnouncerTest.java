@@ -44,7 +44,7 @@ class NodeAnnouncerTest {
                 (transaction, branches, timeout, trace) -> {
                     throw new AssertionError("nobody votes");
                 },
-                new CompletionWatch(log::applied),
+                new CompletionWatch(log::applied, () -> false),
                 clock,
                 new TransactionAdmission(100, new NodeVitals(), new AdmissionLimiter()));
         return new NodeAnnouncer(

@@ -93,7 +93,8 @@ class DeliveryBackOffTest {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         Delivery delivery = core.applied().outstanding().getFirst();
         plan.deliver(
-                new Delivery(id, delivery.branch(), delivery.participant(), null, null, delivery.decision(), 3),
+                new Delivery(
+                        id, delivery.branch(), delivery.participant(), null, null, delivery.decision(), 3, null, false),
                 core.now);
         DeliveryCall deliveryCall = only();
         plan.onCallCompleted(deliveryCall, response(deliveryCall, "retry"), core.now);

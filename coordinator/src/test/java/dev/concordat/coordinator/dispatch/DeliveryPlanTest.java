@@ -55,7 +55,9 @@ class DeliveryPlanTest {
                             null,
                             null,
                             Decision.COMMIT,
-                            0),
+                            0,
+                            null,
+                            false),
                     core.now);
 
             assertThat(next()).isEmpty();
@@ -186,7 +188,8 @@ class DeliveryPlanTest {
         private DeliveryCall deliveryCall = new DeliveryCall(
                 new CallTarget(new ParticipantName("x"), null),
                 "x",
-                List.of(new Delivery(id, new BranchId("1"), new ParticipantName("x"), null, null, Decision.COMMIT, 0)));
+                List.of(new Delivery(
+                        id, new BranchId("1"), new ParticipantName("x"), null, null, Decision.COMMIT, 0, null, false)));
 
         @BeforeEach
         void startOneCall() {

@@ -19,7 +19,8 @@ class DeliveryResultTest {
     private final BranchKey key = new BranchKey(id, new BranchId("1"));
 
     private ObjectAssert<DeliveryResult> assertResult(Decision decision, CallResult result) {
-        Delivery delivery = new Delivery(id, key.branch(), new ParticipantName("bank"), null, null, decision, 0);
+        Delivery delivery =
+                new Delivery(id, key.branch(), new ParticipantName("bank"), null, null, decision, 0, null, false);
         DeliveryCall deliveryCall =
                 new DeliveryCall(new CallTarget(delivery.participant(), null), "http://localhost:1", List.of(delivery));
         return assertThat(DeliveryResult.of(deliveryCall, result).get(key));

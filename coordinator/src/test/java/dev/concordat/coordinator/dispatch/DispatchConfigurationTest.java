@@ -47,7 +47,7 @@ class DispatchConfigurationTest {
                 circuitBreakers,
                 DispatchSettings.DEFAULT,
                 clock,
-                new CompletionWatch(core),
+                new CompletionWatch(core, () -> false),
                 new DeliveryWatch(new AdmissionLimiter()),
                 configuration.delayedDeliveries(),
                 feed);

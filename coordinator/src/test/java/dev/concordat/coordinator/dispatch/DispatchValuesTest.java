@@ -22,7 +22,7 @@ class DispatchValuesTest {
     private final TransactionId id = new FakeCore().id();
 
     private Delivery delivery(Decision decision) {
-        return new Delivery(id, new BranchId("1"), BANK, null, null, decision, 0);
+        return new Delivery(id, new BranchId("1"), BANK, null, null, decision, 0, null, false);
     }
 
     @Test

@@ -98,7 +98,15 @@ public final class SteppedDispatcher implements AppliedListener {
         }
         Delivery it = deliver.delivery();
         return new Effect.Deliver(new Delivery(
-                it.transaction(), it.branch(), it.participant(), it.callback(), null, it.decision(), it.attempts()));
+                it.transaction(),
+                it.branch(),
+                it.participant(),
+                it.callback(),
+                null,
+                it.decision(),
+                it.attempts(),
+                null,
+                false));
     }
 
     private long now() {

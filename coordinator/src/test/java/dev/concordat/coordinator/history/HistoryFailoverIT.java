@@ -3,6 +3,7 @@ package dev.concordat.coordinator.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.RatisLog;
 import dev.concordat.coordinator.transaction.BranchSpec;
@@ -87,10 +88,11 @@ class HistoryFailoverIT {
     }
 
     private HistoryNode start(String node, List<RaftOptions.Member> members, HistoryFixture site) {
-        RaftOptions options = RaftOptions.of(node, "history", directory.resolve(node), members);
-        return new HistoryNode(site, RatisLog.open(options, List.of(site.backlog()), (reason, cause) -> {
-            throw new AssertionError(reason, cause);
-        }));
+        RaftOptions options = RaftOptions.of(node, "history", directory.resolve(node), members, false);
+        return new HistoryNode(
+                site, RatisLog.open(options, List.of(site.backlog()), new NodeVitals(), (reason, cause) -> {
+                    throw new AssertionError(reason, cause);
+                }));
     }
 
     private static HistoryNode leader(List<HistoryNode> nodes) {

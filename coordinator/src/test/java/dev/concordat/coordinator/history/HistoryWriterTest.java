@@ -25,7 +25,7 @@ class HistoryWriterTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final HistoryQueue historyQueue = new HistoryQueue(50);
+    private final HistoryQueue historyQueue = new HistoryQueue(50, null);
     private final ManualClockLog log = new ManualClockLog(historyQueue);
     private final InMemoryHistoryStore history = new InMemoryHistoryStore();
     private final HistoryWriter historyWriter = feeder(historyQueue);
@@ -89,7 +89,7 @@ class HistoryWriterTest {
 
     @Test
     void newLeaderWritesTransactionsItsPredecessorMissed() {
-        HistoryQueue second = new HistoryQueue(50);
+        HistoryQueue second = new HistoryQueue(50, null);
         ManualClockLog both = new ManualClockLog(historyQueue, second);
         both.commit("bank-a");
         both.lead();
@@ -130,7 +130,7 @@ class HistoryWriterTest {
 
     @Test
     void nextLeaderWritesPendingOperatorActions() {
-        HistoryQueue second = new HistoryQueue(50);
+        HistoryQueue second = new HistoryQueue(50, null);
         ManualClockLog both = new ManualClockLog(historyQueue, second);
         both.lead();
         drain(historyWriter);
@@ -271,7 +271,7 @@ class HistoryWriterTest {
 
     @Test
     void lateWriteOfADeposedLeaderRevertsNothing() {
-        HistoryQueue second = new HistoryQueue(50);
+        HistoryQueue second = new HistoryQueue(50, null);
         ManualClockLog both = new ManualClockLog(historyQueue, second);
         both.lead();
         historyWriter.step();
@@ -295,7 +295,7 @@ class HistoryWriterTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void losesNoTransactionUnderRandomFailures(long seed) {
         Random random = new Random(seed);
-        HistoryQueue other = new HistoryQueue(10);
+        HistoryQueue other = new HistoryQueue(10, null);
         ManualClockLog both = new ManualClockLog(historyQueue, other);
         List<HistoryWriter> feeders = List.of(historyWriter, feeder(other));
         history.fails = () -> random.nextInt(4) == 0;

@@ -41,7 +41,7 @@ class CompletionWatchTest {
     void completedTransactionNeedsNoWaitEvenIfForgotten() {
         complete();
         Decided completed = fixture.completions.await(committing, LONG);
-        CompletionWatch elsewhere = new CompletionWatch(CoordinatorState::empty);
+        CompletionWatch elsewhere = new CompletionWatch(CoordinatorState::empty, () -> false);
 
         assertThat(completed).isInstanceOf(Committed.class);
         assertThat(elsewhere.await(completed, LONG)).isSameAs(completed);
@@ -60,7 +60,8 @@ class CompletionWatchTest {
 
     @Test
     void callersOnOtherNodesCountAsWaiting() {
-        assertThat(new CompletionWatch(CoordinatorState::empty).hasWaiters()).isFalse();
+        assertThat(new CompletionWatch(CoordinatorState::empty, () -> false).hasWaiters())
+                .isFalse();
         assertThat(new CompletionWatch(CoordinatorState::empty, () -> true).hasWaiters())
                 .isTrue();
     }

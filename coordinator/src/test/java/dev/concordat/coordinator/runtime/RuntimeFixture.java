@@ -34,7 +34,7 @@ final class RuntimeFixture {
     final FakeLog log = new FakeLog(clock, feed);
     final GroupCommit proposer = new GroupCommit(log, Runnable::run, () -> false);
     final LogAccess access = new LogAccess(log, proposer, SHORT);
-    final CompletionWatch completions = new CompletionWatch(log::applied);
+    final CompletionWatch completions = new CompletionWatch(log::applied, () -> false);
     final ScriptedVoting voting = new ScriptedVoting();
     final Coordinator coordinator = new Coordinator(
             access,

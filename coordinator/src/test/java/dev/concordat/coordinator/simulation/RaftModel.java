@@ -186,7 +186,7 @@ final class RaftModel {
         if (!context.faults.refusesAppend()) {
             return null;
         }
-        boolean newWork = NewWork.startsWork(entry.commands());
+        boolean newWork = entry.commands().stream().anyMatch(NewWork::startsWork);
         context.cover(newWork ? CoverageGoal.SPACE_REFUSED : CoverageGoal.APPEND_REFUSED);
         return newWork ? LogRefusedException.Reason.NO_SPACE : LogRefusedException.Reason.UNAVAILABLE;
     }

@@ -109,6 +109,7 @@ final class RetryingRequest<T> {
                 context.random,
                 client::prefer,
                 client.preferred(),
+                end * 1_000_000,
                 end * 1_000_000);
     }
 

@@ -405,8 +405,8 @@ final class SimulatedNode implements InstantSource, SteppedCoordinator.Schedule 
         if (context.is(Mutation.DELIVERS_UNCOMMITTED_DECISION)) {
             for (BranchSpec branch : branches) {
                 if (branch.vote() == Vote.PREPARED) {
-                    Delivery early =
-                            new Delivery(id, branch.branch(), branch.participant(), null, null, Decision.COMMIT, 0);
+                    Delivery early = new Delivery(
+                            id, branch.branch(), branch.participant(), null, null, Decision.COMMIT, 0, null, false);
                     deliver(SimulatedService.urlOf(branch.participant()), List.of(early), ignored -> {});
                 }
             }

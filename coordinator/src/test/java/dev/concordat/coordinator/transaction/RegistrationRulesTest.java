@@ -93,7 +93,7 @@ class RegistrationRulesTest {
     void fullDirectoryEvictsDeadParticipants() {
         List<Instance> dead = new ArrayList<>();
         for (int i = 0; i < InstanceDirectory.MAX_PARTICIPANTS; i++) {
-            dead.add(new Instance(new ParticipantName("p" + i), "a", URL, LogTime.ZERO));
+            dead.add(new Instance(new ParticipantName("p" + i), "a", URL, LogTime.ZERO, null, List.of()));
         }
         CoordinatorState full = CoordinatorState.restore(
                 Policy.DEFAULT,

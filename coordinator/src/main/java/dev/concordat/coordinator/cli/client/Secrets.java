@@ -23,11 +23,6 @@ public record Secrets(
         @Nullable String password,
         @Nullable String mySqlPassword) {
 
-    /** Creates secrets with one password for all databases. */
-    public Secrets(@Nullable String token, @Nullable String password) {
-        this(token, password, null);
-    }
-
     public static final String TOKEN = "CONCORDAT_TOKEN";
     public static final String PASSWORD = "PGPASSWORD";
     public static final String MYSQL_PASSWORD = "MYSQL_PWD";

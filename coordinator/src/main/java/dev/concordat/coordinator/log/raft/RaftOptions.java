@@ -66,11 +66,6 @@ public record RaftOptions(
     }
 
     /** Creates options with defaults for all other values. */
-    public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members) {
-        return of(node, cluster, dataDir, members, false);
-    }
-
-    /** Creates options with defaults for all other values. */
     public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members, boolean joining) {
         return new RaftOptions(
                 node,

@@ -121,11 +121,6 @@ public final class RatisLog implements ReplicatedLog {
      * @throws LogStartException if the directory belongs to another node, has lost its log or is damaged, or the port
      *     is in use
      */
-    public static RatisLog open(RaftOptions options, List<LogObserver> observers, Halt halt) {
-        return open(options, observers, new NodeVitals(), halt);
-    }
-
-    /** Opens the log as above, and reports this node's health to {@code vitals}. */
     public static RatisLog open(RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt) {
         return open(options, observers, vitals, halt, () -> Files.getFileStore(options.dataDir())
                 .getUsableSpace());

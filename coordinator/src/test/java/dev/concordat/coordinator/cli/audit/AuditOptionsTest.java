@@ -218,7 +218,7 @@ class AuditOptionsTest {
                     .isInstanceOf(ClientFailure.class)
                     .satisfies(failure -> assertThat(failure.getMessage()).doesNotContain("hunter2"));
         }
-        assertThat(new Secrets("hunter2", "hunter2").toString()).doesNotContain("hunter2");
+        assertThat(new Secrets("hunter2", "hunter2", null).toString()).doesNotContain("hunter2");
     }
 
     @Test
@@ -233,7 +233,8 @@ class AuditOptionsTest {
         }
         assertThatThrownBy(() -> Secrets.of(Map.of(Secrets.TOKEN, "hünter2"))).isInstanceOf(ClientFailure.class);
         assertThat(Secrets.of(Map.of(Secrets.PASSWORD, "hünter 2")).password()).isEqualTo("hünter 2");
-        assertThat(Secrets.of(Map.of(Secrets.TOKEN, "", Secrets.PASSWORD, ""))).isEqualTo(new Secrets(null, null));
+        assertThat(Secrets.of(Map.of(Secrets.TOKEN, "", Secrets.PASSWORD, "")))
+                .isEqualTo(new Secrets(null, null, null));
     }
 
     @Test

@@ -245,7 +245,7 @@ class DatabaseReaderIT {
     }
 
     private static DatabaseReader reader(Database target, ReadLimits limits) {
-        Secrets secrets = new Secrets(null, target.password());
+        Secrets secrets = new Secrets(null, target.password(), null);
         return new DatabaseReader("db", DatabaseUrl.parse(target.url()), "main", target.user(), secrets, limits);
     }
 

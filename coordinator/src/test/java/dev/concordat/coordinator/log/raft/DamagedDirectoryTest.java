@@ -3,6 +3,7 @@ package dev.concordat.coordinator.log.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.Samples;
 import dev.concordat.coordinator.transaction.Command;
@@ -76,7 +77,7 @@ class DamagedDirectoryTest {
         RaftOptions own = cluster().options("n1");
         RaftOptions.Member other =
                 new RaftOptions.Member("n9", "127.0.0.1", own.self().port());
-        RaftOptions swapped = RaftOptions.of("n9", cluster().id, own.dataDir(), List.of(other));
+        RaftOptions swapped = RaftOptions.of("n9", cluster().id, own.dataDir(), List.of(other), false);
 
         assertThatThrownBy(() -> open(swapped))
                 .isInstanceOf(LogStartException.class)
@@ -86,7 +87,7 @@ class DamagedDirectoryTest {
     @Test
     void anotherClustersDirectoryIsRefused() {
         RaftOptions own = cluster().options("n1");
-        RaftOptions swapped = RaftOptions.of("n1", "other", own.dataDir(), own.members());
+        RaftOptions swapped = RaftOptions.of("n1", "other", own.dataDir(), own.members(), false);
 
         assertThatThrownBy(() -> open(swapped))
                 .isInstanceOf(LogStartException.class)
@@ -220,7 +221,8 @@ class DamagedDirectoryTest {
 
     private static void open(RaftOptions options) {
         LogObserver[] none = {};
-        RatisLog.open(options, List.of(none), (reason, cause) -> {}).close();
+        RatisLog.open(options, List.of(none), new NodeVitals(), (reason, cause) -> {})
+                .close();
     }
 
     private Path find(String prefix) throws IOException {

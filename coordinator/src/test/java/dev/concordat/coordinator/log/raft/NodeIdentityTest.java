@@ -16,8 +16,8 @@ class NodeIdentityTest {
     private Path directory;
 
     private NodeIdentity of(String cluster) {
-        return new NodeIdentity(
-                RaftOptions.of("n1", cluster, directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", 8801))));
+        return new NodeIdentity(RaftOptions.of(
+                "n1", cluster, directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", 8801)), false));
     }
 
     @Test

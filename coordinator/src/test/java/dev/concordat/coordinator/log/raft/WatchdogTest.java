@@ -30,8 +30,8 @@ class WatchdogTest {
     @Test
     void slowGarbageCollectionDoesNotBlockLogChecks() throws InterruptedException {
         Halt halt = (reason, cause) -> {};
-        RaftOptions options =
-                RaftOptions.of("n1", "test", directory, List.of(new RaftOptions.Member("n1", "localhost", 24001)));
+        RaftOptions options = RaftOptions.of(
+                "n1", "test", directory, List.of(new RaftOptions.Member("n1", "localhost", 24001)), false);
         DiskMonitor disk = new DiskMonitor(directory, 1, () -> 2, vitals);
         HeapMonitor heap = new HeapMonitor(new EndlessCollection(), vitals);
 

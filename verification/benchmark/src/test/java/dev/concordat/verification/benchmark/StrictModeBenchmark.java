@@ -2,7 +2,9 @@ package dev.concordat.verification.benchmark;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.CallbackThreads;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
@@ -69,8 +71,10 @@ class StrictModeBenchmark {
                 new BranchEnlistment(
                         Optional.<BranchSettings>empty()::orElseThrow,
                         Optional.<Databases>empty()::orElseThrow,
-                        DeferredCallbacks::new,
-                        () -> writes));
+                        () -> new DeferredCallbacks(
+                                new CallbackThreads(1, 1, Duration.ZERO), Duration.ofHours(1), System::nanoTime),
+                        () -> writes,
+                        IndependentPackages.DEFAULTS));
         JdbcTemplate jdbc = new JdbcTemplate(enlisting);
         TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(enlisting));
         return () -> local.executeWithoutResult(status -> jdbc.update("insert into entry values (?)", 1));

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.propagation.OkHttpBeanPostProcessor;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.OkHttpPropagation;
@@ -256,8 +257,8 @@ class OkHttpTest {
     }
 
     private OkHttpClient bean(OkHttpClient original) {
-        return (OkHttpClient)
-                new OkHttpBeanPostProcessor(() -> propagation).postProcessAfterInitialization(original, "client");
+        return (OkHttpClient) new OkHttpBeanPostProcessor(StrictMode.OFF, () -> propagation)
+                .postProcessAfterInitialization(original, "client");
     }
 
     private Call call(OkHttpClient caller, String path) {

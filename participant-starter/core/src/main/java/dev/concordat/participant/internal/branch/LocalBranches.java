@@ -145,11 +145,6 @@ public final class LocalBranches {
         }
     }
 
-    /** Records the rollback of a local transaction about which nothing else is known. */
-    public void recordRollback(BranchId branch) {
-        recordRollback(branch, LocalWork.UNKNOWN);
-    }
-
     /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
     public void recordRollback(BranchId branch, LocalWork work) {
         synchronized (registry) {

@@ -131,15 +131,7 @@ final class CoordinatorTransport {
         return Math.max(1, nodeList.get().size());
     }
 
-    /**
-     * Posts to one node, once, on the calling thread.
-     *
-     * @param nodeOffset 0 for the preferred node, 1 for the next
-     */
-    NodeResponse sendOnce(int nodeOffset, String path, String body, Duration timeout) throws IOException {
-        return sendOnce(nodeOffset, path, Map.of(), body, timeout);
-    }
-
+    /** Posts once, on the calling thread. {@code nodeOffset} is 0 for the preferred node, and 1 for the next. */
     NodeResponse sendOnce(int nodeOffset, String path, Map<String, String> headers, String body, Duration timeout)
             throws IOException {
         String refusal = clusterCheck.refusal();

@@ -24,11 +24,6 @@ public final class DeferredCallbacks {
     private final CallbackThreads threads;
     private final ExpiringCache<BranchKey, List<TransactionSynchronization>> waiting;
 
-    /** Creates an instance with four threads that waits up to an hour for an outcome. */
-    public DeferredCallbacks() {
-        this(new CallbackThreads(4, 1_000, Duration.ofSeconds(5)), Duration.ofHours(1), System::nanoTime);
-    }
-
     /**
      * Creates an instance that runs the callbacks on {@code threads}.
      *

@@ -13,10 +13,6 @@ import org.springframework.core.PriorityOrdered;
 public record OkHttpBeanPostProcessor(StrictMode mode, Supplier<OkHttpPropagation> propagation)
         implements BeanPostProcessor, PriorityOrdered {
 
-    public OkHttpBeanPostProcessor(Supplier<OkHttpPropagation> propagation) {
-        this(StrictMode.OFF, propagation);
-    }
-
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof OkHttpClient.Builder builder && isPlain(builder.build())) {

@@ -73,21 +73,6 @@ public final class RequestPlan {
     }
 
     /**
-     * Creates the plan for a request that begins at node {@code firstNode}.
-     *
-     * @param expiresAt clock reading at which the request times out
-     */
-    public RequestPlan(
-            RequestTimeouts timeouts,
-            HedgeBudget hedges,
-            RandomGenerator random,
-            NodePreference nodePreference,
-            int firstNode,
-            long expiresAt) {
-        this(timeouts, hedges, random, nodePreference, firstNode, expiresAt, expiresAt);
-    }
-
-    /**
      * Creates the plan for a request that is useless unless a node accepts it by a deadline. It ends as soon as no node
      * can do so, and the caller learns this immediately. After a lost response the request may have been accepted, so
      * attempts continue until {@code expiresAt}.

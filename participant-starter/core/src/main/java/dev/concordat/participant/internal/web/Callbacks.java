@@ -45,11 +45,6 @@ public final class Callbacks {
     private final @Nullable String instance;
     private final Json json = Json.wire();
 
-    /** Creates a handler for an instance without a name. */
-    public Callbacks(String cluster, @Nullable String token, PhaseTwo phaseTwo) {
-        this(ClusterLookup.only(cluster), token == null ? null : () -> List.of(token), phaseTwo, null);
-    }
-
     /**
      * Creates a handler that accepts orders from the given clusters.
      *

@@ -97,7 +97,7 @@ class BranchRegistryRulesTest {
             assertThat(registry.isSealed()).isFalse();
             registry.seal();
             assertThat(registry.isSealed()).isTrue();
-            registry.local().recordRollback(new BranchId("1"));
+            registry.local().recordRollback(new BranchId("1"), LocalWork.UNKNOWN);
             assertThat(registry.isEmpty()).isTrue();
         }
 
@@ -130,7 +130,7 @@ class BranchRegistryRulesTest {
         @Test
         void isNotSentIfNothingMayBePrepared() {
             registry.local().recordVote(registry.local().open(), Vote.READ_ONLY);
-            registry.local().recordRollback(registry.local().open());
+            registry.local().recordRollback(registry.local().open(), LocalWork.UNKNOWN);
             registry.calls().recordResponse(registry.calls().open(), new BranchesHeader(List.of()));
 
             assertThat(abort(registry).requestRequired()).isFalse();

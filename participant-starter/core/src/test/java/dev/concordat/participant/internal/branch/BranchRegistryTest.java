@@ -217,7 +217,7 @@ class BranchRegistryTest {
             call.local().recordVote(call.local().open(), Vote.PREPARED);
             call.calls().recordResponse(call.calls().open(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
             call.local().recordVote(call.local().open(), Vote.READ_ONLY);
-            call.local().recordRollback(call.local().open());
+            call.local().recordRollback(call.local().open(), LocalWork.UNKNOWN);
             assertThat(call.local().prepared()).containsExactly(new BranchId("4"));
 
             assertThat(call.sealAndReportFailure(call.local().prepared()).format())
@@ -275,7 +275,7 @@ class BranchRegistryTest {
             registry.local().recordVote(registry.local().open(), Vote.PREPARED, booking, "");
             registry.local().recordRollback(registry.local().open(), booking);
             BranchRegistry nameless = BranchRegistry.ofInitiator(BANK, false);
-            nameless.local().recordRollback(nameless.local().open());
+            nameless.local().recordRollback(nameless.local().open(), LocalWork.UNKNOWN);
             nameless.local().recordVote(nameless.local().open(), Vote.PREPARED);
 
             assertThat(registry.sealForCompletion()).isInstanceOf(CompletionIntent.Abort.class);

@@ -34,7 +34,7 @@ class OnePhaseEligibilityTest {
                 Named.of("a failed TCC try", it -> it.local()
                         .recordFailure(it.local().open(), new LocalWork("try", true))),
                 Named.of("a rolled-back branch", it -> it.local()
-                        .recordRollback(it.local().open())),
+                        .recordRollback(it.local().open(), LocalWork.UNKNOWN)),
                 Named.of("rolled-back JPA work", it -> it.local().recordRollback(LocalWork.UNKNOWN)),
                 Named.of("rollback-only", it -> it.setGlobalRollbackOnly(new AbortCause("requested", "no"))),
                 Named.of("another held branch", it -> {

@@ -105,7 +105,9 @@ class DnsNodesTest {
     }
 
     private static String poll(CoordinatorTransport transport, int nodeOffset) throws IOException {
-        return transport.sendOnce(nodeOffset, "/v1/polls", "{}", BUDGET).body();
+        return transport
+                .sendOnce(nodeOffset, "/v1/polls", Map.of(), "{}", BUDGET)
+                .body();
     }
 
     private CoordinatorTransport transport(String scheme) {

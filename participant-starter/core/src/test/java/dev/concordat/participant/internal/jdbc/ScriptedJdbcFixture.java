@@ -5,6 +5,8 @@ import static org.mockito.Mockito.spy;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
@@ -51,7 +53,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
     public Duration lockTimeout = Duration.ofSeconds(10);
 
     public boolean autoCommitWrites;
-    public final DeferredCallbacks callbacks = spy(new DeferredCallbacks());
+    public final DeferredCallbacks callbacks = spy(JdbcDefaults.callbacks());
     public final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
     public final BranchRegistry registry = BranchRegistry.ofInitiator(JdbcFixture.OWNER.participant(), false);
     public final ParticipatingDatabase bank;
@@ -69,6 +71,7 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
         this.bank = ParticipatingDatabase.create(
                 "bank",
                 server,
+                () -> {},
                 databases.metadataCache(),
                 phaseTwo -> new JdbcResource(
                         phaseTwo,
@@ -81,10 +84,12 @@ public final class ScriptedJdbcFixture implements AutoCloseable {
         databases.add(bank);
         bank.fetchMetadata();
         this.enlistment = new BranchEnlistment(
-                () -> new BranchSettings(JdbcFixture.OWNER, lockTimeout, autoCommitWrites),
+                () -> new BranchSettings(
+                        JdbcFixture.OWNER, lockTimeout, autoCommitWrites, PrepareMode.ON_RETURN, WaitReporter.NONE),
                 () -> databases,
                 () -> callbacks,
-                () -> outside);
+                () -> outside,
+                IndependentPackages.DEFAULTS);
         this.dataSource = new EnlistingDataSource(server, enlistment);
         this.binding = scope(TIME).bind();
     }

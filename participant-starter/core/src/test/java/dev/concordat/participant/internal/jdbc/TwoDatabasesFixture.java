@@ -1,10 +1,8 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
-import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -32,12 +30,13 @@ public abstract class TwoDatabasesFixture {
         ParticipatingDatabase database = ParticipatingDatabase.create(
                 source,
                 server,
+                () -> {},
                 introductions,
-                phaseTwo -> new JdbcResource(
+                phaseTwo -> JdbcDefaults.resource(
                         phaseTwo,
                         JdbcFixture.OWNER,
                         new JdbcFenceJournal(phaseTwo, JdbcFixture.OWNER, Duration.ofMillis(200)),
-                        new DeferredCallbacks()),
+                        JdbcDefaults.callbacks()),
                 transaction -> null);
         databases.add(database);
         database.fetchMetadata();

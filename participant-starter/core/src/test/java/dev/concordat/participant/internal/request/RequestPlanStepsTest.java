@@ -167,7 +167,13 @@ class RequestPlanStepsTest {
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 400; i++) {
             RequestPlan plan = new RequestPlan(
-                    new RequestTimeouts(1, ATTEMPT, HEDGE), hedges, random, (from, to) -> preferred.add(""), 0, END);
+                    new RequestTimeouts(1, ATTEMPT, HEDGE),
+                    hedges,
+                    random,
+                    (from, to) -> preferred.add(""),
+                    0,
+                    END,
+                    END);
             plan.begin(BEGIN);
             backoffs.add(((Step.Backoff) plan.onResult(0, refusal, BEGIN)).millis());
         }

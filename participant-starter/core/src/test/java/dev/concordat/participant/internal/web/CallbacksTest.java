@@ -111,7 +111,7 @@ class CallbacksTest {
     void rejectsAMissingTokenUnlessNoneIsRequired() {
         assertThat(call(null, order("main", 1, "")).getStatusCode().value()).isEqualTo(401);
 
-        assertThat(new Callbacks("main", null, phaseTwo)
+        assertThat(new Callbacks(ClusterLookup.only("main"), null, phaseTwo, null)
                         .handle("commit", null, order("main", 1, "").getBytes(StandardCharsets.UTF_8))
                         .getStatusCode()
                         .value())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
@@ -128,7 +129,7 @@ class WebFuzzTest {
     void anyCallbackIsExecutedOrRefused() {
         List<BranchKey> ordered = new ArrayList<>();
         try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered).router(), 1, Duration.ofMinutes(1))) {
-            Callbacks controller = new Callbacks("c", null, phaseTwo);
+            Callbacks controller = new Callbacks(ClusterLookup.only("c"), null, phaseTwo, null);
             fuzz(BODY, 20_000, (body, random) -> {
                 ordered.clear();
                 byte[] bytes = body.getBytes(StandardCharsets.UTF_8);

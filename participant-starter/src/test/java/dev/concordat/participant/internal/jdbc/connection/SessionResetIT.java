@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.context.CallSites;
-import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.connection.OutsideWrites.Mode;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -29,10 +32,12 @@ class SessionResetIT {
         return new EnlistingConnection(
                 pooled,
                 new BranchEnlistment(
-                        () -> new BranchSettings(JdbcFixture.OWNER, Duration.ZERO, false),
+                        () -> new BranchSettings(
+                                JdbcFixture.OWNER, Duration.ZERO, false, PrepareMode.ON_RETURN, WaitReporter.NONE),
                         () -> new Databases(new ConnectionMetadataCache()),
-                        DeferredCallbacks::new,
-                        () -> outside),
+                        JdbcDefaults::callbacks,
+                        () -> outside,
+                        IndependentPackages.DEFAULTS),
                 () -> {
                     throw new AssertionError("nothing is held open");
                 });

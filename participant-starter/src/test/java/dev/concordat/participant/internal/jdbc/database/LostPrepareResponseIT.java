@@ -8,11 +8,16 @@ import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
@@ -39,7 +44,7 @@ class LostPrepareResponseIT {
     private final DriverManagerDataSource plain =
             new DriverManagerDataSource(database.url(), database.user(), database.password());
     private final JdbcTemplate jdbc = new JdbcTemplate(plain);
-    private final DeferredCallbacks callbacks = new DeferredCallbacks();
+    private final DeferredCallbacks callbacks = JdbcDefaults.callbacks();
     private final BranchRegistry registry = BranchRegistry.ofInitiator(OWNER.participant(), false);
 
     @BeforeEach
@@ -73,12 +78,17 @@ class LostPrepareResponseIT {
         databases.add(ParticipatingDatabase.create(
                 "bank",
                 plain,
+                () -> {},
                 metadataCache,
-                phaseTwo -> new JdbcResource(
+                phaseTwo -> JdbcDefaults.resource(
                         phaseTwo, OWNER, new JdbcFenceJournal(phaseTwo, OWNER, Duration.ofMillis(200)), callbacks),
                 transaction -> null));
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false), () -> databases, () -> callbacks);
+                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                () -> databases,
+                () -> callbacks,
+                OutsideWrites::allowed,
+                IndependentPackages.DEFAULTS);
         EnlistingDataSource enlisting = new EnlistingDataSource(
                 new DelegatingDataSource(plain) {
                     @Override

@@ -8,11 +8,15 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.PooledService;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -65,11 +69,12 @@ final class XaFixture implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         plain.execute("create table if not exists note (text varchar(64) primary key, n int not null default 0)");
-        DeferredCallbacks callbacks = new DeferredCallbacks();
+        DeferredCallbacks callbacks = JdbcDefaults.callbacks();
         Databases databases = new Databases(new ConnectionMetadataCache());
         ParticipatingDatabase participating = ParticipatingDatabase.create(
                 "bank",
                 phaseTwo,
+                () -> {},
                 databases.metadataCache(),
                 connections -> new JdbcResource(
                         connections,
@@ -81,8 +86,10 @@ final class XaFixture implements AutoCloseable {
                 transaction -> null);
         databases.add(participating);
         this.resource = participating.resource();
-        BranchSettings settings = new BranchSettings(owner, Duration.ofSeconds(1), false);
-        this.enlistment = new BranchEnlistment(() -> settings, () -> databases, () -> callbacks);
+        BranchSettings settings =
+                new BranchSettings(owner, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE);
+        this.enlistment = new BranchEnlistment(
+                () -> settings, () -> databases, () -> callbacks, OutsideWrites::allowed, IndependentPackages.DEFAULTS);
         this.dataSource = new EnlistingDataSource(pool, enlistment);
         this.jdbc = new JdbcTemplate(dataSource);
         this.local = new TransactionTemplate(new DataSourceTransactionManager(dataSource));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -46,8 +46,8 @@ class GuardedPrepareIT {
     private final DriverManagerDataSource dataSource =
             new DriverManagerDataSource(database.url(), database.user(), database.password());
     private final JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-    private final JdbcResource resource = new JdbcResource(
-            dataSource, OWNER, new JdbcFenceJournal(dataSource, OWNER, LOCK_TIMEOUT), new DeferredCallbacks());
+    private final JdbcResource resource = JdbcDefaults.resource(
+            dataSource, OWNER, new JdbcFenceJournal(dataSource, OWNER, LOCK_TIMEOUT), JdbcDefaults.callbacks());
 
     @BeforeEach
     void createTables() throws Exception {

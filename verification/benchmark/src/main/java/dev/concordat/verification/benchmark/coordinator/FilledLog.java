@@ -1,5 +1,6 @@
 package dev.concordat.verification.benchmark.coordinator;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.RatisLog;
 import dev.concordat.coordinator.transaction.BranchSpec;
@@ -34,8 +35,9 @@ final class FilledLog {
         Path crashCopy = directory.resolve("left");
         Files.createDirectories(liveDirectory);
         List<RaftOptions.Member> members = List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free()));
-        RaftOptions options = RaftOptions.of("n1", "concordat", liveDirectory, members);
-        try (RatisLog log = RatisLog.open(options, List.of(), (reason, cause) -> System.out.println(reason))) {
+        RaftOptions options = RaftOptions.of("n1", "concordat", liveDirectory, members, false);
+        try (RatisLog log =
+                RatisLog.open(options, List.of(), new NodeVitals(), (reason, cause) -> System.out.println(reason))) {
             log.append(List.of(new Command.Register(
                             new ParticipantName(participant), "i1", "http://127.0.0.1:" + port, Duration.ofHours(1))))
                     .join();

@@ -40,21 +40,6 @@ public final class BranchEnlistment {
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
     public BranchEnlistment(
-            Supplier<BranchSettings> settings, Supplier<Databases> databases, Supplier<DeferredCallbacks> callbacks) {
-        this(settings, databases, callbacks, OutsideWrites::allowed);
-    }
-
-    /** Also takes the policy for writes outside any global transaction. */
-    public BranchEnlistment(
-            Supplier<BranchSettings> settings,
-            Supplier<Databases> databases,
-            Supplier<DeferredCallbacks> callbacks,
-            Supplier<OutsideWrites> outsideWrites) {
-        this(settings, databases, callbacks, outsideWrites, IndependentPackages.DEFAULTS);
-    }
-
-    /** Also takes the packages whose transactions are never branches. */
-    public BranchEnlistment(
             Supplier<BranchSettings> settings,
             Supplier<Databases> databases,
             Supplier<DeferredCallbacks> callbacks,

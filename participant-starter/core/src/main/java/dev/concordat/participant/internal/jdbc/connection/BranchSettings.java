@@ -15,15 +15,8 @@ import java.time.Duration;
  * @param waits receives the lock waits of branches, for deadlock detection
  */
 public record BranchSettings(
-        Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites, PrepareMode prepare, WaitReporter waits) {
-
-    /** Creates settings without deadlock detection. */
-    public BranchSettings(Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites, PrepareMode prepare) {
-        this(owner, lockTimeout, allowAutoCommitWrites, prepare, WaitReporter.NONE);
-    }
-
-    /** Creates settings that prepare each local transaction when it ends. */
-    public BranchSettings(Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites) {
-        this(owner, lockTimeout, allowAutoCommitWrites, PrepareMode.ON_RETURN);
-    }
-}
+        Gid.Owner owner,
+        Duration lockTimeout,
+        boolean allowAutoCommitWrites,
+        PrepareMode prepare,
+        WaitReporter waits) {}

@@ -42,17 +42,6 @@ public final class JdbcResource implements DefaultResource {
     private final HeldTransactions held;
     private final PhaseTwoExecutor executor;
 
-    /** Creates a resource that holds no transactions open and does not limit slots. */
-    public JdbcResource(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, DeferredCallbacks callbacks) {
-        this(
-                phaseTwo,
-                owner,
-                journal,
-                callbacks,
-                new HeldTransactions("none", 0, callbacks),
-                new SlotAllocator(new SlotAllocator.Limits(0, Duration.ZERO, Duration.ZERO)));
-    }
-
     /** The connections of {@code phaseTwo} must be in auto-commit mode and never bound to a branch. */
     public JdbcResource(
             DataSource phaseTwo,

@@ -68,16 +68,6 @@ public final class ParticipatingDatabase {
         JdbcResource resource(DataSource phaseTwo);
     }
 
-    /** Creates a database whose phase-two connections are not pooled. */
-    public static ParticipatingDatabase create(
-            String source,
-            DataSource connections,
-            ConnectionMetadataCache metadataCache,
-            ResourceFactory factory,
-            AdmissionCheck admissionCheck) {
-        return create(source, connections, () -> {}, metadataCache, factory, admissionCheck);
-    }
-
     /**
      * Creates a database whose identity is not known yet.
      *

@@ -26,11 +26,6 @@ public final class DatabaseChecker {
     private final BooleanSupplier needsPreparedTransactions;
     private volatile @Nullable DatabaseStatus lastStatus;
 
-    /** Creates a checker for the database of {@code dataSource}. */
-    public DatabaseChecker(DataSource dataSource, Gid.Owner owner) {
-        this(dataSource, owner, () -> true);
-    }
-
     /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparedTransactions}. */
     public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparedTransactions) {
         this.needsPreparedTransactions = needsPreparedTransactions;

@@ -26,11 +26,6 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
         this(server, oid, started, tag(server + "/" + oid), tag(server + "/" + oid + "/" + started));
     }
 
-    /** Creates the identity for a server whose start time does not matter. */
-    public DatabaseIdentity(String server, long oid) {
-        this(server, oid, 0);
-    }
-
     /** Whether the other is this database, the same before or after a restart, a standby of it or a clone. */
     public boolean sharesOriginWith(DatabaseIdentity other) {
         return oid == other.oid && server.equals(other.server);

@@ -11,9 +11,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.JdbcFixture;
 import dev.concordat.participant.internal.jdbc.ScriptedJdbcFixture;
-import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.jdbc.database.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
@@ -54,7 +54,7 @@ class BranchPreparerTest {
     /** PREPARE rejects a transaction that has notified; a commit would deliver the notification before the decision. */
     @Test
     void readerThatMayHaveNotifiedGetsATrialPrepare() throws SQLException {
-        DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+        DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
         SlotAllocator slots = fixture.bank.resource().slots();
         slots.scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
         update(connection, "select pg_notify('news', 'a')");
@@ -171,7 +171,7 @@ class BranchPreparerTest {
 
     @Test
     void preparedBranchIsRememberedAndKeepsItsSlot() throws SQLException {
-        DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+        DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
         SlotAllocator slots = fixture.bank.resource().slots();
         slots.scan(identity, List::<String>of, gids -> new SlotAllocator.ScanResult(5, gids));
         update(connection, INSERT);
@@ -236,8 +236,9 @@ class BranchPreparerTest {
         ParticipatingDatabase second = ParticipatingDatabase.create(
                 "stock",
                 stock,
+                () -> {},
                 fixture.databases.metadataCache(),
-                phaseTwo -> new JdbcResource(
+                phaseTwo -> JdbcDefaults.resource(
                         phaseTwo,
                         JdbcFixture.OWNER,
                         new JdbcFenceJournal(phaseTwo, JdbcFixture.OWNER, Duration.ofMillis(200)),

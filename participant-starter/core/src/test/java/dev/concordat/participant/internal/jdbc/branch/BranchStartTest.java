@@ -23,7 +23,7 @@ import org.postgresql.core.BaseConnection;
 /** Tests the conditions under which a branch may begin. */
 class BranchStartTest {
 
-    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
     private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_RETURN);
     private final Connection connection = fixture.connection();
 

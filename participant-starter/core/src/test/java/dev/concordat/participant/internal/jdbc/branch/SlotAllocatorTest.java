@@ -19,9 +19,9 @@ class SlotAllocatorTest {
     private static final Duration LONGEST = Duration.ofMillis(400);
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
 
-    private final DatabaseIdentity full = new DatabaseIdentity("full", 1);
-    private final DatabaseIdentity sameServer = new DatabaseIdentity("full", 2);
-    private final DatabaseIdentity free = new DatabaseIdentity("free", 1);
+    private final DatabaseIdentity full = new DatabaseIdentity("full", 1, 0);
+    private final DatabaseIdentity sameServer = new DatabaseIdentity("full", 2, 0);
+    private final DatabaseIdentity free = new DatabaseIdentity("free", 1, 0);
     private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONGEST, Duration.ofSeconds(5)));
 
     private void scan(DatabaseIdentity database, String... prepared) {

@@ -29,7 +29,7 @@ class SlotTest {
     private static final Duration LONG = Duration.ofSeconds(40);
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(15);
 
-    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
     private final SlotAllocator gate = new SlotAllocator(new SlotAllocator.Limits(0, LONG, Duration.ofSeconds(5)));
 
     @BeforeEach
@@ -118,7 +118,7 @@ class SlotTest {
 
     @Test
     void callThatMayUseAnotherServerDoesNotWait() {
-        DatabaseIdentity free = new DatabaseIdentity("free", 1);
+        DatabaseIdentity free = new DatabaseIdentity("free", 1, 0);
         scan(gate, identity, 1, "somebody's");
         scan(gate, free, 1);
         long begin = System.nanoTime();

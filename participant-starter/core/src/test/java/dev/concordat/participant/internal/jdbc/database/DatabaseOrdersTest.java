@@ -34,7 +34,7 @@ class DatabaseOrdersTest extends TwoDatabasesFixture {
         add("orders", orders);
         add("stock", stock);
         givenCommitted(stock);
-        BranchKey named = key("1." + new DatabaseIdentity("server", 2).tag());
+        BranchKey named = key("1." + new DatabaseIdentity("server", 2, 0).tag());
         orders.sent().clear();
 
         assertThat(databases.resource().commit(named).result()).isEqualTo(CommitResult.DONE);
@@ -205,7 +205,7 @@ class DatabaseOrdersTest extends TwoDatabasesFixture {
         assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.RETRY);
         assertThat(databases
                         .resource()
-                        .commit(key("1." + new DatabaseIdentity("server", 1).tag()))
+                        .commit(key("1." + new DatabaseIdentity("server", 1, 0).tag()))
                         .result())
                 .as("its name says that it is here")
                 .isEqualTo(CommitResult.HAZARD);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the routing of commits and aborts among standbys, clones and restarted servers. */
 class DatabaseTopologyTest extends TwoDatabasesFixture {
 
-    private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1).tag();
+    private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1, 0).tag();
 
     private Object send(Order order, BranchKey key) {
         return ResourceRouter.forSingleResource(databases.resource())
@@ -69,7 +69,7 @@ class DatabaseTopologyTest extends TwoDatabasesFixture {
         assertThat(send(Order.ABORT, key("1"))).isEqualTo(AbortResult.DONE);
         assertThat(send(Order.COMMIT, key("1"))).isEqualTo(CommitResult.RETRY);
         assertThat(send(Order.COMMIT, key("1." + ORIGIN_TAG))).isEqualTo(CommitResult.HAZARD);
-        assertThat(send(Order.COMMIT, key("1." + new DatabaseIdentity("server", 2).tag())))
+        assertThat(send(Order.COMMIT, key("1." + new DatabaseIdentity("server", 2, 0).tag())))
                 .isEqualTo(CommitResult.RETRY);
     }
 

@@ -29,7 +29,7 @@ class DatabasesTest extends TwoDatabasesFixture {
 
         assertThat(databases.locate(orders.getConnection())).isInstanceOfSatisfying(Location.Found.class, found -> {
             assertThat(found.database()).isSameAs(home);
-            assertThat(found.tag()).isEqualTo(new DatabaseIdentity("server", 1).tag());
+            assertThat(found.tag()).isEqualTo(new DatabaseIdentity("server", 1, 0).tag());
         });
     }
 

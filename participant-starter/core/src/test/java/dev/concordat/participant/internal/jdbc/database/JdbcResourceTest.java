@@ -72,7 +72,7 @@ class JdbcResourceTest {
         givenPrepared("app", true, true);
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
-        DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+        DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
         resource.branches().primaryTracker().onConnection(identity);
 
         assertThat(resource.commit(KEY).result()).isEqualTo(CommitResult.DONE);

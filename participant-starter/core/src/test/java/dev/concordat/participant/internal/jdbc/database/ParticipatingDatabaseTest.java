@@ -32,7 +32,7 @@ class ParticipatingDatabaseTest {
                     JdbcFixture.OWNER, new BranchKey(ScriptedJdbcFixture.ID, new BranchId("1")), Duration.ofSeconds(5))
             .format();
 
-    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1);
+    private final DatabaseIdentity identity = new DatabaseIdentity("server", 1, 0);
     private final ScriptedJdbcFixture fixture = new ScriptedJdbcFixture(PrepareMode.ON_REQUEST);
     private final ScriptedDatabase server = fixture.server;
     private final ParticipatingDatabase database = fixture.bank;

@@ -34,7 +34,7 @@ import org.springframework.dao.DataAccessResourceFailureException;
 /** Tests the check whether a branch may begin, which runs before the branch's database is known. */
 class BranchAdmissionTest {
 
-    private static final DatabaseIdentity HERE = new DatabaseIdentity("server", 1);
+    private static final DatabaseIdentity HERE = new DatabaseIdentity("server", 1, 0);
 
     private final CoordinatorContact contact = mock();
     private final ClusterContact cluster = mock();

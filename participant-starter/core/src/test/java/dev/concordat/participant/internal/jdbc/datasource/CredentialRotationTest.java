@@ -10,7 +10,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -49,7 +49,7 @@ class CredentialRotationTest {
             databases,
             (phaseTwo, connections) -> {
                 sizes.add(connections);
-                return new JdbcResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), mock(), slots);
+                return new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), mock(), slots);
             },
             (database, abortStartup) -> {},
             database -> {},

@@ -13,11 +13,14 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.JdbcDefaults;
 import dev.concordat.participant.internal.jdbc.branch.SlotAllocator;
 import dev.concordat.participant.internal.jdbc.connection.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.connection.BranchSettings;
 import dev.concordat.participant.internal.jdbc.connection.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.conversation.HeldTransactions;
 import dev.concordat.participant.internal.jdbc.database.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.database.Databases;
@@ -25,6 +28,7 @@ import dev.concordat.participant.internal.jdbc.database.JdbcResource;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,7 +51,7 @@ class DataSourceRegistryTest {
     private final Databases databases = new Databases(new ConnectionMetadataCache());
     private final DataSourceRegistry dataSources = new DataSourceRegistry(
             databases,
-            (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), held, slots),
+            (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), JdbcDefaults.callbacks(), held, slots),
             (database, abortStartup) -> events.add("start " + database.source()),
             database -> events.add("complete " + database.source()),
             new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
@@ -322,7 +326,11 @@ class DataSourceRegistryTest {
     /** Works in a global transaction, on a connection to the given database. */
     private void work(ScriptedDatabase database) throws SQLException {
         BranchEnlistment enlistment = new BranchEnlistment(
-                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false), () -> databases, DeferredCallbacks::new);
+                () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false, PrepareMode.ON_RETURN, WaitReporter.NONE),
+                () -> databases,
+                JdbcDefaults::callbacks,
+                OutsideWrites::allowed,
+                IndependentPackages.DEFAULTS);
         BranchScope scope = new BranchScope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
                 BranchRegistry.ofInitiator(OWNER.participant(), false),

@@ -44,7 +44,9 @@ class PostgresChecksTest {
     @Test
     void findingsAreRemembered() {
         DatabaseChecker checker = new DatabaseChecker(
-                new ScriptedDatabase("app").withSlots(5), new Gid.Owner("concordat", new ParticipantName("bank")));
+                new ScriptedDatabase("app").withSlots(5),
+                new Gid.Owner("concordat", new ParticipantName("bank")),
+                () -> true);
         assertThat(checker.lastStatus()).isNull();
 
         DatabaseStatus found = checker.check();
