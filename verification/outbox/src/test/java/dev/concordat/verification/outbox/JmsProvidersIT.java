@@ -3,6 +3,8 @@ package dev.concordat.verification.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.test.PublishedMessage;
 import dev.concordat.verification.outbox.JmsBrokers.JmsProvider;
 import jakarta.jms.Connection;
@@ -129,6 +131,24 @@ class JmsProvidersIT extends BrokerCases {
 
         assertThat(output).contains("Declare the manager as a bean");
         assertThat(concordat.publishedMessages()).hasSize(1);
+    }
+
+    @Test
+    void strictModeRejectsAManagerOrTemplateThatIsNotABean() {
+        JmsTemplate jms = template(JmsProvider.CLASSIC);
+        ConnectionFactory factory = Objects.requireNonNull(jms.getConnectionFactory());
+        TransactionTemplate transaction = new TransactionTemplate(new JmsTransactionManager(factory));
+
+        work.global(() -> {
+            BranchScope.current().orElseThrow().setPolicy(new ScopePolicy(true, true), false);
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")))
+                    .hasMessageContaining("rejects a message under a JmsTransactionManager");
+            assertThatThrownBy(() -> new JmsTemplate(factory).convertAndSend(name, "direct"))
+                    .hasMessageContaining("rejects JmsTemplate.convertAndSend");
+            jms.convertAndSend(name, "captured");
+        });
+
+        assertThat(jms.receiveAndConvert(name)).isEqualTo("captured");
     }
 
     @Test
