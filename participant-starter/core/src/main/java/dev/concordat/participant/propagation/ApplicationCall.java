@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,15 @@ final class ApplicationCall implements CallFailures.Listener {
             return exchange.hasWork()
                     && !exchange.equals(later.exchange)
                     && method.equals(later.method)
-                    && address.equals(later.address)
-                    && body.get().equals(later.body.get());
+                    && hasSameContent(later);
+        }
+
+        /** Strict mode ignores the query and the body, because an interceptor may change them for each attempt. */
+        private boolean hasSameContent(Write later) {
+            return exchange.scope().policy().strict()
+                    ? Objects.equals(address.getAuthority(), later.address.getAuthority())
+                            && Objects.equals(address.getPath(), later.address.getPath())
+                    : address.equals(later.address) && body.get().equals(later.body.get());
         }
     }
 

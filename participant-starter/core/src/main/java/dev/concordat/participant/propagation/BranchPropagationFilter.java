@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.NonRedirectingConnector;
 import dev.concordat.participant.internal.http.PortableHeaders;
@@ -29,7 +30,7 @@ import reactor.util.context.ContextView;
  * {@link #customize}. Each subscription is a separate call. Thread-safe.
  *
  * <p>The transaction comes from Reactor's context, or else from the subscribing thread, or else from the thread that
- * created the exchange.
+ * created the exchange, unless the subscriber has opted out.
  */
 public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
@@ -110,9 +111,12 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         if (context.getOrDefault(CONTEXT_KEY, null) instanceof BranchScope scope) {
             return scope;
         }
+        boolean outside =
+                Boolean.TRUE.equals(context.getOrDefault(ThreadBinding.OUTSIDE_KEY, ThreadBinding.isOutside()));
         return BranchScope.current()
-                .orElseGet(
-                        () -> request.attribute(ASSEMBLED_IN).orElse(null) instanceof BranchScope scope ? scope : null);
+                .orElseGet(() -> !outside && request.attribute(ASSEMBLED_IN).orElse(null) instanceof BranchScope scope
+                        ? scope
+                        : null);
     }
 
     private Mono<ClientResponse> exchange(

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -26,6 +27,12 @@ final class BoundTransaction implements AutoCloseable {
             System::nanoTime);
     final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
     private final BranchScope.Binding binding = scope.bind();
+
+    BoundTransaction() {}
+
+    BoundTransaction(ScopePolicy policy) {
+        scope.setPolicy(policy, false);
+    }
 
     /** Returns the branches header of a callee that prepared its work in this branch. */
     static String votes(String branch) {

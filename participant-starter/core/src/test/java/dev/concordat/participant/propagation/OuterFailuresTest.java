@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.propagation.RestClients;
 import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
 import feign.Feign;
@@ -240,6 +241,23 @@ class OuterFailuresTest {
         client.post().uri(ok).body(new byte[] {1}).retrieve().toBodilessEntity();
 
         assertThat(transaction.abortCause()).isEqualTo(abortCause);
+    }
+
+    @Test
+    void strictModeRecognizesARepeatWithAnotherQueryAndBody() throws IOException {
+        OkHttpClient client = withFirst(chain -> {
+            Request.Builder request = chain.request().newBuilder();
+            chain.proceed(request.post(RequestBody.create(new byte[] {1})).build())
+                    .close();
+            return chain.proceed(request.url(ok + "?nonce=2")
+                    .post(RequestBody.create(new byte[] {2}))
+                    .build());
+        });
+        try (BoundTransaction strict = new BoundTransaction(new ScopePolicy(true, true))) {
+            TestClient.get(client, ok);
+
+            assertThat(strict.abortCause()).isEqualTo("lost-call");
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.concordat.verification.benchmark;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.CallbackThreads;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
@@ -14,6 +15,7 @@ import dev.concordat.participant.internal.jdbc.connection.OutsideWrites;
 import dev.concordat.participant.internal.jdbc.database.Databases;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import dev.concordat.participant.internal.threads.ReactorPropagation;
+import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.InstalledPostgres;
 import dev.concordat.verification.support.LocalPostgres;
@@ -31,6 +33,8 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 
 /**
@@ -89,16 +93,41 @@ class StrictModeBenchmark {
                 .contextWrite(context -> context.put("key", "value"))
                 .block();
 
-        DoubleSupplier propagating = () -> {
-            ReactorPropagation propagation = new ReactorPropagation();
-            propagation.postProcessBeanFactory(new DefaultListableBeanFactory());
-            try {
-                return micros(pipeline, 10_000);
-            } finally {
-                propagation.destroy();
-            }
-        };
-        compare("Pipeline with context propagation", () -> micros(pipeline, 10_000), propagating, 4);
+        Runnable inner = () -> Flux.range(0, 1_000)
+                .flatMap(number -> Mono.just(number).map(value -> value + 1).filter(value -> value > 0))
+                .blockLast();
+
+        compare(
+                "Pipeline with context propagation",
+                () -> micros(pipeline, 10_000),
+                () -> withHooks(pipeline, 10_000),
+                4);
+
+        Hooks.enableAutomaticContextPropagation();
+        BranchScope.Binding binding = BranchScope.ofSnapshot(
+                        new SnapshotHeader("cut", List.of(), Duration.ofMinutes(1), false), System::nanoTime)
+                .bind();
+        try {
+            compare(
+                    "Hooks in a scope, that pipeline",
+                    () -> micros(pipeline, 10_000),
+                    () -> withHooks(pipeline, 10_000),
+                    4);
+            compare("Hooks in a scope, 1,000 inner pipelines", () -> micros(inner, 50), () -> withHooks(inner, 50), 4);
+        } finally {
+            binding.close();
+            Hooks.disableAutomaticContextPropagation();
+        }
+    }
+
+    private static double withHooks(Runnable pipeline, int times) {
+        ReactorPropagation propagation = new ReactorPropagation();
+        propagation.postProcessBeanFactory(new DefaultListableBeanFactory());
+        try {
+            return micros(pipeline, times);
+        } finally {
+            propagation.destroy();
+        }
     }
 
     private void compare(String name, DoubleSupplier without, DoubleSupplier with, int shorter) {

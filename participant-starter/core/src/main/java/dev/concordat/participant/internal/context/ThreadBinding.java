@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** One entry in a thread's stack of bound scopes. */
 public final class ThreadBinding implements BranchScope.Binding {
 
+    /** The key of {@link #isOutside()} in the context of a Reactor subscription that has no scope. */
+    public static final String OUTSIDE_KEY = "concordat.outside";
+
     private static final ThreadLocal<@Nullable ThreadBinding> CURRENT = new ThreadLocal<>();
 
     /** Inherited by the threads that a bound thread starts. */
@@ -41,6 +44,12 @@ public final class ThreadBinding implements BranchScope.Binding {
     public static boolean hasContext() {
         ThreadBinding binding = CURRENT.get();
         return binding != null && (binding.scope != null || origin() == null);
+    }
+
+    /** Whether the thread is explicitly bound to no scope, and not only by a library that restores an empty context. */
+    public static boolean isOutside() {
+        ThreadBinding binding = CURRENT.get();
+        return binding != null && binding.scope == null && !binding.boundByLibrary && origin() == null;
     }
 
     /** Whether the thread runs a task that is known to come from a scope or another task without its context. */

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import reactor.core.publisher.Hooks;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Strict mode's hooks in pipelines outside a transaction. They propagate to Reactor's threads that the subscribing task has no
@@ -22,13 +22,22 @@ public final class ContextlessPipelines implements BeanFactoryPostProcessor, Dis
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         ContextRegistry.getInstance().registerThreadLocalAccessor(KEY, Handover.PROPAGATED_LOSS);
-        Hooks.onLastOperator(hook, Subscriptions::markIfContextless);
-        Hooks.onEachOperator(hook, DirectSubscriptions::decorateOutsideScope);
+        WatchedOperators.install(hook, false);
+        Schedulers.onScheduleHook(hook, ContextlessPipelines::markIfContextless);
+    }
+
+    /** Marks a task that is scheduled without a pipeline. The first two conditions spare most operators the stack walks. */
+    private static Runnable markIfContextless(Runnable task) {
+        boolean lost = Handover.PROPAGATED_LOSS.get() == null
+                && !Schedulers.isInNonBlockingThread()
+                && Handover.lacksContext(true)
+                && ReactorCaller.find().kind() == ReactorCaller.Kind.APPLICATION;
+        return lost ? Handover.capture().wrap(task) : task;
     }
 
     @Override
     public void destroy() {
-        Hooks.resetOnLastOperator(hook);
-        Hooks.resetOnEachOperator(hook);
+        WatchedOperators.uninstall(hook);
+        Schedulers.resetOnScheduleHook(hook);
     }
 }

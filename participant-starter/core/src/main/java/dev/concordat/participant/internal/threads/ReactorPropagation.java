@@ -23,8 +23,7 @@ public final class ReactorPropagation implements BeanFactoryPostProcessor, Dispo
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         synchronized (OPEN) {
             OPEN.add(this);
-            Hooks.onLastOperator(HOOK, Subscriptions::intercept);
-            Hooks.onEachOperator(HOOK, DirectSubscriptions::decorateInScope);
+            WatchedOperators.install(HOOK, true);
             if (!Hooks.isAutomaticContextPropagationEnabled()) {
                 ENABLED_BY.add(this);
                 Hooks.enableAutomaticContextPropagation();
@@ -36,8 +35,7 @@ public final class ReactorPropagation implements BeanFactoryPostProcessor, Dispo
     public void destroy() {
         synchronized (OPEN) {
             if (OPEN.remove(this) && OPEN.isEmpty()) {
-                Hooks.resetOnLastOperator(HOOK);
-                Hooks.resetOnEachOperator(HOOK);
+                WatchedOperators.uninstall(HOOK);
                 if (!ENABLED_BY.isEmpty()) {
                     ENABLED_BY.clear();
                     Hooks.disableAutomaticContextPropagation();

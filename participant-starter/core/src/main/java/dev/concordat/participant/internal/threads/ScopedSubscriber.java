@@ -1,62 +1,117 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.BranchScope.Binding;
 import dev.concordat.participant.internal.context.ContextSnapshot;
-import dev.concordat.participant.internal.context.ThreadBinding;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CorePublisher;
 import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * Adds the scope to a subscriber's context, and binds it for each signal. Otherwise Reactor would restore the target's own
- * context, which lacks the scope, for its callbacks and the next stages of its future.
- *
- * @param task makes the decision wait until the subscription ends; null if it does not wait
- * @param unobserved whether no caller receives the pipeline's failure
+ * Replaces a subscriber's context, and binds the thread for each call to the source ({@code upstream}) and to the subscriber
+ * ({@code downstream}). Every operator has one, so each signal adds only one frame to the stack.
  */
-record ScopedSubscriber(
-        CoreSubscriber<? super Object> target,
-        BranchScope scope,
-        @Nullable ContextSnapshot task,
-        boolean unobserved) implements CoreSubscriber<Object> {
+final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
 
-    /** Enlists a subscription that the transaction does not block on. */
-    static ScopedSubscriber unawaited(CoreSubscriber<? super Object> target, BranchScope scope) {
-        // Without strict mode the decision does not wait, because released programs have endless subscriptions.
-        ContextSnapshot task =
-                scope.policy().strict() ? ContextSnapshot.capture().orElse(null) : null;
-        return new ScopedSubscriber(target, scope, task, true);
+    private final CoreSubscriber<? super Object> target;
+    private final Context context;
+    private final Supplier<Binding> upstream;
+    private final Supplier<Binding> downstream;
+    private Subscription subscription = Operators.emptySubscription();
+    private @Nullable ContextSnapshot task;
+    private boolean unobserved;
+
+    ScopedSubscriber(
+            CoreSubscriber<? super Object> target,
+            Context context,
+            Supplier<Binding> upstream,
+            Supplier<Binding> downstream) {
+        this.target = target;
+        this.context = context;
+        this.upstream = upstream;
+        this.downstream = downstream;
+    }
+
+    /** Makes the decision wait until the subscription ends; {@code unobserved} is whether no caller receives its failure. */
+    void track(boolean unobserved) {
+        this.task = ContextSnapshot.capture().orElse(null);
+        this.unobserved = unobserved;
+    }
+
+    /** Stops the decision's wait. */
+    void end() {
+        if (task != null) {
+            task.drop();
+        }
     }
 
     void subscribeTo(CorePublisher<Object> source) {
-        inScope(() -> Subscriptions.forward(source, this));
+        Binding binding = upstream.get();
+        try {
+            if (context.hasKey(BranchScope.CONTEXT_KEY)) {
+                subscribeInScope(source);
+            } else {
+                source.subscribe(this);
+            }
+        } finally {
+            binding.close();
+        }
+    }
+
+    /** {@link ReactorCaller} recognizes a participating pipeline by this frame. */
+    private void subscribeInScope(CorePublisher<Object> source) {
+        source.subscribe(this);
     }
 
     @Override
     public Context currentContext() {
-        return target.currentContext().put(BranchScope.CONTEXT_KEY, scope);
+        return context;
     }
 
     @Override
     public void onSubscribe(Subscription subscription) {
-        target.onSubscribe(new Subscription() {
-            @Override
-            public void request(long count) {
-                inScope(() -> subscription.request(count));
-            }
+        this.subscription = subscription;
+        Binding binding = upstream.get();
+        try {
+            target.onSubscribe(this);
+        } finally {
+            binding.close();
+        }
+    }
 
-            @Override
-            public void cancel() {
-                endAfter(subscription::cancel);
-            }
-        });
+    @Override
+    public void request(long count) {
+        Binding binding = upstream.get();
+        try {
+            subscription.request(count);
+        } finally {
+            binding.close();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        Binding binding = upstream.get();
+        try {
+            subscription.cancel();
+        } finally {
+            binding.close();
+            end();
+        }
     }
 
     @Override
     public void onNext(Object value) {
-        inScope(() -> target.onNext(value));
+        Binding binding = downstream.get();
+        try {
+            target.onNext(value);
+        } finally {
+            binding.close();
+        }
     }
 
     @Override
@@ -64,33 +119,23 @@ record ScopedSubscriber(
         if (unobserved && task != null) {
             task.onUncaughtFailure(failure);
         }
-        endAfter(() -> inScope(() -> target.onError(failure)));
+        Binding binding = downstream.get();
+        try {
+            target.onError(failure);
+        } finally {
+            binding.close();
+            end();
+        }
     }
 
     @Override
     public void onComplete() {
-        endAfter(() -> inScope(target::onComplete));
-    }
-
-    private void inScope(Runnable signal) {
-        BranchScope.Binding binding =
-                BranchScope.current().filter(scope::equals).isPresent()
-                        ? ThreadBinding.pushAgain(scope)
-                        : ContextSnapshot.beginTaskIn(scope);
+        Binding binding = downstream.get();
         try {
-            signal.run();
+            target.onComplete();
         } finally {
             binding.close();
-        }
-    }
-
-    private void endAfter(Runnable signal) {
-        try {
-            signal.run();
-        } finally {
-            if (task != null) {
-                task.drop();
-            }
+            end();
         }
     }
 }

@@ -1,127 +1,154 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.BranchScope.Binding;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.Handover;
+import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.ThreadBinding;
-import java.lang.StackWalker.StackFrame;
+import dev.concordat.participant.internal.threads.ReactorCaller.Kind;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.CorePublisher;
+import org.springframework.beans.DirectFieldAccessor;
 import reactor.core.CoreSubscriber;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.ParallelFlux;
+import reactor.util.context.Context;
 
 /**
- * Decides whether a Reactor subscription that is made in a global transaction participates. Reactor itself adds the
- * scope to the context of {@code block()}; this class handles the subscriptions that lack it.
+ * Decides whether a Reactor subscription participates, and stores the result in its context, where its operators and inner
+ * subscriptions find it without a stack walk. Reactor itself adds the scope to the context of {@code block()}.
  */
 final class Subscriptions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
-    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-    private static final Set<Class<?>> PUBLISHERS = Set.of(Mono.class, Flux.class, ParallelFlux.class);
-
-    /** The result of {@code share()}, whose own {@code block()} subscribes to the source without a context. */
-    private static final String SHARED_MONO = "reactor.core.publisher.NextProcessor";
+    private static final Binding UNCHANGED = () -> {};
+    private static final Supplier<Binding> NO_SCOPE = Subscriptions::restoreNone;
 
     private static final ExpiringCache<String, Boolean> WARNED =
             new ExpiringCache<>(1_000, Duration.ofDays(1), System::nanoTime);
 
     private Subscriptions() {}
 
-    /** Called for every subscription in the JVM, on the subscribing thread. */
-    static Publisher<Object> intercept(Publisher<Object> source) {
-        BranchScope scope = BranchScope.current().orElse(null);
-        if (scope == null || !(source instanceof CorePublisher<Object> publisher)) {
-            return source;
+    /** Called on the subscribing thread; {@code strict} applies if that thread has no scope. */
+    static ScopedSubscriber decorate(Publisher<?> source, CoreSubscriber<? super Object> target, boolean strict) {
+        Context context = target.currentContext();
+        if (context.getOrDefault(BranchScope.CONTEXT_KEY, null) instanceof BranchScope scope) {
+            // If this operator drops the scope from the context, the next one must still find it on the thread.
+            boolean writesContext = source.getClass().getName().endsWith("ContextWriteRestoringThreadLocals");
+            Supplier<Binding> restore = () -> restore(scope);
+            return new ScopedSubscriber(target, context, writesContext ? () -> pin(scope) : restore, restore);
         }
-        return new Flux<>() {
-            @Override
-            public void subscribe(CoreSubscriber<? super Object> subscriber) {
-                Subscriptions.subscribe(scope, publisher, subscriber);
+        if (context.hasKey(ThreadBinding.OUTSIDE_KEY) && ThreadBinding.propagatedScope() == null) {
+            return new ScopedSubscriber(target, context, NO_SCOPE, NO_SCOPE);
+        }
+        BranchScope scope = BranchScope.current().orElse(null);
+        return scope == null ? withoutScope(target, strict) : inScope(target, scope);
+    }
+
+    private static ScopedSubscriber withoutScope(CoreSubscriber<? super Object> target, boolean strict) {
+        Context context = target.currentContext().put(ThreadBinding.OUTSIDE_KEY, ThreadBinding.isOutside());
+        boolean lost = strict && Handover.lacksContext(true);
+        // Any transaction may add a stage to a future, which Reactor's thread then runs.
+        boolean future = strict && target instanceof CompletableFuture;
+        if (!(lost || future) || ReactorCaller.find().kind() != Kind.APPLICATION) {
+            return new ScopedSubscriber(target, context, NO_SCOPE, NO_SCOPE);
+        }
+        Supplier<Binding> mark = Subscriptions::markContextless;
+        return lost
+                ? new ScopedSubscriber(target, context.put(ContextlessPipelines.KEY, true), mark, mark)
+                : new ScopedSubscriber(target, context, NO_SCOPE, mark);
+    }
+
+    private static ScopedSubscriber inScope(CoreSubscriber<? super Object> target, BranchScope scope) {
+        ReactorCaller caller = ReactorCaller.find();
+        ScopePolicy policy = scope.policy();
+        boolean application = caller.kind() == Kind.APPLICATION;
+        if (!joins(caller, policy)) {
+            if (application) {
+                warn(caller.site());
             }
+            Context context = target.currentContext().put(ThreadBinding.OUTSIDE_KEY, false);
+            return new ScopedSubscriber(
+                    target, context, policy.joinsSubscriptions() ? () -> UNCHANGED : Subscriptions::hide, NO_SCOPE);
+        }
+        Supplier<Binding> bind = caller.kind() == Kind.PIPELINE ? () -> restore(scope) : () -> pin(scope);
+        ScopedSubscriber joined =
+                new ScopedSubscriber(target, target.currentContext().put(BranchScope.CONTEXT_KEY, scope), bind, bind);
+        // Only strict mode waits for subscribe(), because released programs have endless subscriptions.
+        if (caller.waits() || (application && policy.strict())) {
+            joined.track(!caller.waits() && !hasErrorCallback(target));
+        }
+        if (!policy.strict() && target instanceof CompletableFuture<?> future) {
+            // A timeout completes the future without canceling its subscription.
+            var unused = future.whenComplete((value, failure) -> joined.end());
+        }
+        return joined;
+    }
+
+    private static boolean joins(ReactorCaller caller, ScopePolicy policy) {
+        return caller.waits()
+                || switch (caller.kind()) {
+                    case PIPELINE -> true;
+                    case APPLICATION -> policy.joinsSubscriptions();
+                    case FRAMEWORK -> policy.joinsSubscriptions() && policy.strict();
+                    case INFRASTRUCTURE -> false;
+                };
+    }
+
+    /** Reactor's subscribers for lambdas have no getter. */
+    private static boolean hasErrorCallback(Object subscriber) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(subscriber);
+        return fields.isReadableProperty("errorConsumer") && fields.getPropertyValue("errorConsumer") != null;
+    }
+
+    /** Binds the scope as Reactor would. A shared source signals all its subscribers in the context of the first. */
+    private static Binding restore(@Nullable BranchScope scope) {
+        BranchScope previous = ThreadBinding.propagatedScope();
+        if (previous == scope) {
+            return UNCHANGED;
+        }
+        ThreadBinding.switchTo(scope);
+        return () -> ThreadBinding.switchTo(previous);
+    }
+
+    private static Binding restoreNone() {
+        return restore(null);
+    }
+
+    /** Binds the scope so that it stays on the thread when Reactor restores a context without it. */
+    private static Binding pin(BranchScope scope) {
+        return BranchScope.current().filter(scope::equals).isPresent()
+                ? ThreadBinding.pushAgain(scope)
+                : ContextSnapshot.beginTaskIn(scope);
+    }
+
+    private static Binding hide() {
+        BranchScope scope = ThreadBinding.propagatedScope();
+        return scope == null ? UNCHANGED : ThreadBinding.pushHidden(scope);
+    }
+
+    private static Binding markContextless() {
+        Binding unscoped = restore(null);
+        Boolean previous = Handover.PROPAGATED_LOSS.get();
+        Handover.PROPAGATED_LOSS.set(true);
+        return () -> {
+            Handover.PROPAGATED_LOSS.set(previous);
+            unscoped.close();
         };
     }
 
-    /** Marks a pipeline that a task without a context subscribes to, so that Reactor's threads do not hide that loss. */
-    static Publisher<Object> markIfContextless(Publisher<Object> source) {
-        return Handover.lacksContext(true) && Caller.find().application().isPresent()
-                ? Flux.from(source).contextWrite(context -> context.put(ContextlessPipelines.KEY, true))
-                : source;
-    }
-
-    private static void subscribe(BranchScope scope, CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
-        if (subscriber.currentContext().hasKey(BranchScope.CONTEXT_KEY)) {
-            forward(source, subscriber);
-            return;
-        }
-        Caller caller = Caller.find();
-        if (caller.waits()) {
-            new ScopedSubscriber(subscriber, scope, ContextSnapshot.capture().orElse(null), false).subscribeTo(source);
-        } else if (!scope.policy().joinsSubscriptions()) {
-            caller.application().ifPresent(Subscriptions::warn);
-            BranchScope.Binding hidden = ThreadBinding.pushHidden(scope);
-            try {
-                forward(source, subscriber);
-            } finally {
-                hidden.close();
-            }
-        } else if (caller.application().isPresent()) {
-            ScopedSubscriber.unawaited(subscriber, scope).subscribeTo(source);
-        } else {
-            forward(source, subscriber);
-        }
-    }
-
-    /** {@code Flux.from} restores the context for a publisher that is not Reactor's own, as Reactor would. */
-    static void forward(CorePublisher<Object> source, CoreSubscriber<Object> subscriber) {
-        Flux.from(source).subscribe(subscriber);
-    }
-
-    static void warn(StackFrame frame) {
-        String site = frame.toStackTraceElement().toString();
+    private static void warn(String site) {
         if (WARNED.putIfAbsent(site, true)) {
             LOG.warn(
                     "A global transaction calls subscribe() and does not wait, so the pipeline's work on other threads is"
                             + " independent and not atomic. Call block(), set concordat.strict=true, or opt out with"
                             + " GlobalTransactionContext.outside(...), at={}",
                     site);
-        }
-    }
-
-    /**
-     * The code that subscribes.
-     *
-     * @param waits whether it blocks or gets a future
-     * @param application its frame; empty for an operator or a framework, whose subscriptions may outlive the transaction
-     */
-    private record Caller(boolean waits, Optional<StackFrame> application) {
-
-        static Caller find() {
-            return STACK.walk(stack -> {
-                var frames = stack.dropWhile(frame -> !PUBLISHERS.contains(frame.getDeclaringClass()))
-                        .iterator();
-                boolean waits = false;
-                while (frames.hasNext()) {
-                    StackFrame frame = frames.next();
-                    if (!PUBLISHERS.contains(frame.getDeclaringClass())
-                            && !frame.getClassName().equals(SHARED_MONO)) {
-                        return new Caller(
-                                waits, Optional.of(frame).filter(f -> !CallSites.isFramework(f.getDeclaringClass())));
-                    }
-                    waits |= frame.getMethodName().equals("toFuture")
-                            || frame.getMethodName().startsWith("block");
-                }
-                return new Caller(waits, Optional.empty());
-            });
         }
     }
 }
