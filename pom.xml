@@ -760,6 +760,15 @@
         <it.excluded></it.excluded>
       </properties>
     </profile>
+    <!-- mvn -Pendurance -pl verification/soak -am verify: builds without other tests, then runs the soak test. -->
+    <profile>
+      <id>endurance</id>
+      <properties>
+        <skip.unit.tests>true</skip.unit.tests>
+        <spotless.check.skip>true</spotless.check.skip>
+        <it.test>SoakIT</it.test>
+      </properties>
+    </profile>
     <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/mysql. -->
     <profile>
       <id>mysql</id>

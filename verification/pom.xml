@@ -52,6 +52,7 @@
         <module>bookshop</module>
         <module>discovery</module>
         <module>chaos</module>
+        <module>soak</module>
       </modules>
     </profile>
     <profile>

@@ -3,9 +3,9 @@ package dev.concordat.verification.stack;
 import java.util.List;
 
 /** Reduces the CPU time of short-lived processes that start without an AOT cache. Not for production. */
-final class ColdStart {
+public final class ColdStart {
 
-    static final List<String> JVM_OPTIONS = List.of(
+    public static final List<String> JVM_OPTIONS = List.of(
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote",
             // Avoids a full GC each time that class metadata or the heap grows.

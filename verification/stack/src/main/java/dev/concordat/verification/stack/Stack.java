@@ -147,6 +147,11 @@ public final class Stack implements AutoCloseable {
         return new BankLedgers(bankDatabases, transferDatabase);
     }
 
+    /** Returns the data directory of a coordinator. */
+    public Path dataDirectory(JavaProcess coordinator) {
+        return data.resolve(coordinator.name());
+    }
+
     /** Returns the directory with one log file per process. */
     public Path logs() {
         return plan.logs();

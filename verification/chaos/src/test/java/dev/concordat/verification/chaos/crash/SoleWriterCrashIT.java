@@ -10,10 +10,10 @@ import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LauncherJar;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessReaper;
 import dev.concordat.verification.support.UnpackedJar;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,10 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -93,27 +89,12 @@ class SoleWriterCrashIT {
                 new JavaProcess.Command(
                         "writer",
                         agent,
-                        launcherJar(),
+                        LauncherJar.write(directory.resolve("writer.jar"), SoleWriterService.class),
                         UnpackedJar.SMALL_JVM_OPTIONS,
                         arguments,
                         URI.create("http://127.0.0.1:" + port)),
                 logs.resolve("writer.log"),
                 reaper);
-    }
-
-    private Path launcherJar() throws IOException {
-        Manifest manifest = new Manifest();
-        Attributes main = manifest.getMainAttributes();
-        main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        main.put(Attributes.Name.MAIN_CLASS, SoleWriterService.class.getName());
-        main.put(
-                Attributes.Name.CLASS_PATH,
-                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                        .map(entry -> Path.of(entry).toUri().toString())
-                        .collect(Collectors.joining(" ")));
-        Path jar = directory.resolve("writer.jar");
-        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-        return jar;
     }
 
     static Stream<Arguments> rows() {
