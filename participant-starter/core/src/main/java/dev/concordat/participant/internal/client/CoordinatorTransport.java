@@ -113,10 +113,18 @@ final class CoordinatorTransport {
                         threads::schedule));
     }
 
-    /** Prefers the node with this URL from now on, if it is in the list. */
+    /** Prefers the node with this URL or its address from now on, if it is in the list. */
     void preferLeader(String url) {
         if (leaderHint.shouldSwitchTo(url)) {
-            nodeList.get().stream().filter(node -> node.hasUrl(url)).findFirst().ifPresent(preferred::set);
+            nodeList.get().stream()
+                    .filter(node -> node.hasUrl(url))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            preferred::set,
+                            () -> nodeList.findByAddress(url, node -> {
+                                preferred.set(node);
+                                preferredNodeListener.run();
+                            }));
             preferredNodeListener.run();
         }
     }

@@ -1,12 +1,18 @@
 package dev.concordat.participant.internal.client;
 
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +31,7 @@ final class NodeList {
     private static final Logger LOG = LoggerFactory.getLogger(NodeList.class);
 
     private final NodeLookup lookup;
+    private final NodeLookup.Resolver dns;
     private final BinaryOperator<List<Endpoint>> admission;
     private final LongSupplier nanos;
     private final ClientThreads threads = new ClientThreads();
@@ -42,6 +49,7 @@ final class NodeList {
      */
     NodeList(NodeSource source, NodeLookup.Resolver dns, BinaryOperator<List<Endpoint>> admission, LongSupplier nanos) {
         this.lookup = new NodeLookup(source, dns);
+        this.dns = dns;
         this.admission = admission;
         this.nanos = nanos;
         this.nodes = source.urls().stream().map(Endpoint::of).distinct().toList();
@@ -63,6 +71,31 @@ final class NodeList {
             var unused = refresh(nodes);
         }
         return nodes;
+    }
+
+    /**
+     * Resolves a node's own URL in the background, and passes the listed node at that address to the action, if there is
+     * one. Nodes that share a name are listed only by address.
+     */
+    void findByAddress(String url, Consumer<Endpoint> action) {
+        if (nodes.stream().allMatch(node -> node.address() == null)) {
+            return;
+        }
+        var unused = threads.call(() -> nodeAt(Endpoint.of(URI.create(url))))
+                .thenAccept(node -> node.ifPresent(action))
+                .exceptionally(failure -> {
+                    LOG.debug("Could not resolve the name of a coordinator, url={}", url, failure);
+                    return null;
+                });
+    }
+
+    private Optional<Endpoint> nodeAt(Endpoint named) throws UnknownHostException {
+        List<InetAddress> addresses = Arrays.asList(dns.resolve(named.url().getHost()));
+        List<Endpoint> found = nodes.stream()
+                .filter(node -> addresses.contains(node.address()) && node.port() == named.port())
+                .toList();
+        // Nodes may also announce the shared name, which identifies none of them.
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
 
     private CompletableFuture<Boolean> refresh(List<Endpoint> used) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -59,6 +60,20 @@ class DnsNodesTest {
 
         assertThat(get(transport, BUDGET)).hasToString("status 200 127.0.0.3 localhost:" + port);
         assertThat(poll(transport, 0)).isEqualTo("127.0.0.3 localhost:" + port);
+    }
+
+    @Test
+    void followsALeaderThatIsAnnouncedUnderItsOwnName() throws IOException {
+        serve("127.0.0.2", null);
+        serve("127.0.0.3", null);
+        CoordinatorTransport transport = new CoordinatorTransport(
+                settings("http"),
+                host -> host.equals("leader.test") ? InetAddress.getAllByName("127.0.0.3") : resolve(host));
+
+        transport.preferLeader("http://leader.test:" + port);
+
+        await().atMost(BUDGET)
+                .untilAsserted(() -> assertThat(poll(transport, 0)).isEqualTo("127.0.0.3 localhost:" + port));
     }
 
     @Test
