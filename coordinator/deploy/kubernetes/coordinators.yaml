@@ -60,8 +60,13 @@ spec:
             # A pod keeps its name when it loses its volume, but a node id is never reused.
             - name: CONCORDAT_RAFT_RENEWNODEID
               value: "true"
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # Services and the command line resolve this name from other namespaces.
             - name: CONCORDAT_URL
-              value: http://$(CONCORDAT_NODEID).concordat-nodes:8700
+              value: http://$(CONCORDAT_NODEID).concordat-nodes.$(NAMESPACE):8700
             - name: CONCORDAT_RAFT_ADDRESS
               value: $(CONCORDAT_NODEID).concordat-nodes:8800
             # The network policy allows only the coordinator nodes to reach the Raft port.

@@ -78,7 +78,7 @@ class LostVolumeTest {
                 .substring("node=".length());
         assertThat(id).startsWith(name + "-");
         String body =
-                "{\"raftAddress\":\"%1$s.concordat-nodes:8800\",\"url\":\"http://%1$s.concordat-nodes:8700\",\"role\":\"voter\"}"
+                "{\"raftAddress\":\"%1$s.concordat-nodes:8800\",\"url\":\"http://%1$s.concordat-nodes.concordat:8700\",\"role\":\"voter\"}"
                         .formatted(name);
         send(pods.node(0), "PUT", "/v1/cluster/members/" + id, pods.localize(body));
         replacement.awaitReadiness(200);

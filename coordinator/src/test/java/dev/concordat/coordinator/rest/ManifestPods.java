@@ -33,7 +33,7 @@ final class ManifestPods implements AutoCloseable {
         this.directory = directory;
         for (int pod = 0; pod < 3; pod++) {
             httpPorts.add(Ports.free());
-            replacements.put("concordat-" + pod + ".concordat-nodes:8700", "127.0.0.1:" + httpPorts.get(pod));
+            replacements.put("concordat-" + pod + ".concordat-nodes.concordat:8700", "127.0.0.1:" + httpPorts.get(pod));
             replacements.put("concordat-" + pod + ".concordat-nodes:8800", "127.0.0.1:" + Ports.free());
         }
         replacements.put("0.0.0.0", "127.0.0.1");
@@ -62,12 +62,18 @@ final class ManifestPods implements AutoCloseable {
         }
         Object manifest = new Yaml().load(Files.readString(KUBERNETES.resolve("coordinators.yaml")));
         JsonNode statefulSet = JsonMapper.shared().valueToTree(manifest);
-        String name = "concordat-" + pod;
+        Map<String, String> fields = Map.of("metadata.name", "concordat-" + pod, "metadata.namespace", "concordat");
         for (JsonNode variable : statefulSet.at("/spec/template/spec/containers/0/env")) {
-            String value =
-                    variable.has("valueFrom") ? name : variable.path("value").asString();
-            variables.put(variable.path("name").asString(), value.replace("$(CONCORDAT_NODEID)", name));
+            String value = fields.getOrDefault(
+                    variable.at("/valueFrom/fieldRef/fieldPath").asString(""),
+                    variable.path("value").asString(""));
+            for (Map.Entry<String, String> earlier : variables.entrySet()) {
+                value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());
+            }
+            variables.put(variable.path("name").asString(), value);
         }
+        // Only other variables use it, and a node rejects it as an argument.
+        variables.remove("NAMESPACE");
         return variables;
     }
 
