@@ -16,6 +16,10 @@ public final class HeldEnlistments {
         enlistments.addLast(enlistment);
     }
 
+    public synchronized boolean isEmpty() {
+        return enlistments.isEmpty();
+    }
+
     /** Ends all enlistments, prepares their transactions and returns the votes. For use by the initiator. */
     public List<HeldEnlistment.VoteResult> prepareAll() {
         List<HeldEnlistment.VoteResult> votes = new ArrayList<>();

@@ -131,6 +131,7 @@ public final class CacheListener
         }
         CacheLocks locks = CacheLocks.ofTransaction(session.getFactory());
         for (CollectionPersister persister : persisters(event, session)) {
+            locks.addQuerySpaces(persister.getCollectionSpaces());
             CollectionDataAccess cache = persister.getCacheAccessStrategy();
             if (persister.hasCache() && cache != null) {
                 locks.lock(
@@ -157,8 +158,7 @@ public final class CacheListener
         }
         List<CollectionPersister> ownerCollections = new ArrayList<>();
         session.getFactory().getMappingMetamodel().forEachCollectionDescriptor(persister -> {
-            if (persister.hasCache()
-                    && persister.getOwnerEntityPersister().isSubclassEntityName(event.getAffectedOwnerEntityName())) {
+            if (persister.getOwnerEntityPersister().isSubclassEntityName(event.getAffectedOwnerEntityName())) {
                 ownerCollections.add(persister);
             }
         });

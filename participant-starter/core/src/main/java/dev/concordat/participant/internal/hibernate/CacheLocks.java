@@ -67,7 +67,9 @@ final class CacheLocks implements TransactionSynchronization {
 
     synchronized void addQuerySpaces(Serializable[] querySpaces) {
         for (Serializable space : querySpaces) {
-            spaces.add(space.toString());
+            if (spaces.add(space.toString()) && factory.getCache() instanceof SnapshotAwareCache cache) {
+                cache.pendingTables.add(space.toString(), this);
+            }
         }
     }
 
@@ -100,6 +102,9 @@ final class CacheLocks implements TransactionSynchronization {
             }
             if (factory.getSessionFactoryOptions().isQueryCacheEnabled()) {
                 factory.getCache().getTimestampsCache().invalidate(spaces.toArray(String[]::new), implementor);
+            }
+            if (factory.getCache() instanceof SnapshotAwareCache cache) {
+                spaces.forEach(space -> cache.pendingTables.remove(space, this));
             }
             spaces.clear();
         }

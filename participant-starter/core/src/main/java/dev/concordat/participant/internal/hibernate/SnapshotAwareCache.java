@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.hibernate;
 
 import dev.concordat.participant.internal.guard.SnapshotGuard;
+import dev.concordat.participant.internal.orm.PendingChanges;
 import java.lang.reflect.Proxy;
+import java.util.Arrays;
 import java.util.Set;
 import org.hibernate.cache.internal.EnabledCaching;
 import org.hibernate.cache.spi.QueryResultsCache;
@@ -15,13 +17,16 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Hibernate's second-level and query caches, which neither serve nor store during a consistent read. A session's cache
- * mode would not do, because a query hint overrides it.
+ * mode would not do, because a query hint overrides it. The query cache also serves nothing from a table with
+ * undecided changes.
  */
 @SuppressWarnings({"deprecation", "removal"}) // Hibernate's persisters get their caches through these methods.
 final class SnapshotAwareCache extends EnabledCaching {
 
     private static final long serialVersionUID = 1L;
     private static final Set<String> BYPASSED = Set.of("get", "put", "putFromLoad");
+
+    final transient PendingChanges<String> pendingTables = new PendingChanges<>();
 
     SnapshotAwareCache(SessionFactoryImplementor factory) {
         super(factory);
@@ -47,8 +52,14 @@ final class SnapshotAwareCache extends EnabledCaching {
         return bypassing(QueryResultsCache.class, super.getQueryResultsCache(region));
     }
 
+    /** Hibernate passes a query's tables as a set or an array. */
+    private boolean hasPendingTable(Object tables) {
+        return (tables instanceof Set<?> set ? set.stream() : Arrays.stream((Object[]) tables))
+                .anyMatch(pendingTables::contains);
+    }
+
     @SuppressWarnings("ReferenceEquality") // equals on the proxy would recurse.
-    private static <T> @Nullable T bypassing(Class<T> type, @Nullable T cache) {
+    private <T> @Nullable T bypassing(Class<T> type, @Nullable T cache) {
         if (cache == null) {
             return null;
         }
@@ -58,7 +69,10 @@ final class SnapshotAwareCache extends EnabledCaching {
                         return proxy == arguments[0];
                     }
                     if (BYPASSED.contains(method.getName())
-                            && SnapshotGuard.currentRead().isPresent()) {
+                            && (SnapshotGuard.currentRead().isPresent()
+                                    || (type == QueryResultsCache.class
+                                            && method.getName().equals("get")
+                                            && hasPendingTable(arguments[1])))) {
                         return method.getReturnType() == boolean.class ? false : null;
                     }
                     return ReflectionUtils.invokeMethod(method, cache, arguments);

@@ -5,6 +5,8 @@ import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.support.LibraryMember;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.cache.TransactionalCacheManager;
@@ -23,9 +25,12 @@ import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps MyBatis' second-level and session caches from serving or storing during a consistent read. It replaces each executor's access
+ * Keeps MyBatis' second-level and session caches from serving or storing during a consistent read, and the
+ * second-level caches from holding rows whose outcome is open. It replaces each executor's access
  * to the second-level caches, because nested selects bypass all plugins.
  */
 public final class MyBatisCacheBypass implements BeanPostProcessor {
@@ -41,11 +46,11 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
     /** A mock has no configuration. */
     private static void install(@Nullable Configuration configuration) {
         if (configuration != null && configuration.getInterceptors().stream().noneMatch(Installer.class::isInstance)) {
-            configuration.addInterceptor(new Installer(configuration));
+            configuration.addInterceptor(new Installer(configuration, new PendingChanges<>()));
         }
     }
 
-    private record Installer(Configuration configuration) implements Interceptor {
+    private record Installer(Configuration configuration, PendingChanges<Cache> pending) implements Interceptor {
 
         @Override
         public Object plugin(Object target) {
@@ -58,7 +63,7 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
                 executor = Objects.requireNonNull(LibraryMember.MYBATIS_TARGET.get(plugin));
             }
             if (executor instanceof CachingExecutor) {
-                LibraryMember.MYBATIS_CACHES.set(executor, new SharedCaches());
+                LibraryMember.MYBATIS_CACHES.set(executor, new SharedCaches(pending));
             }
             return Plugin.wrap(
                     target, new SessionCache(executor instanceof CachingExecutor || !configuration.isCacheEnabled()));
@@ -70,18 +75,60 @@ public final class MyBatisCacheBypass implements BeanPostProcessor {
         }
     }
 
-    private static final class SharedCaches extends TransactionalCacheManager {
+    /** One session's access to the second-level caches. MyBatis publishes its results at the local commit. */
+    private static final class SharedCaches extends TransactionalCacheManager implements TransactionSynchronization {
+
+        private final PendingChanges<Cache> pending;
+        private final Set<Cache> changed = ConcurrentHashMap.newKeySet();
+
+        SharedCaches(PendingChanges<Cache> pending) {
+            this.pending = pending;
+        }
 
         @Override
         public @Nullable Object getObject(Cache cache, CacheKey key) {
-            return SnapshotGuard.currentRead().isPresent() ? null : super.getObject(cache, key);
+            return isBypassed(cache) ? null : super.getObject(cache, key);
         }
 
         @Override
         public void putObject(Cache cache, CacheKey key, Object value) {
-            if (SnapshotGuard.currentRead().isEmpty()) {
+            if (!isBypassed(cache) && !maySeeUndecidedWrites()) {
                 super.putObject(cache, key, value);
             }
+        }
+
+        @Override
+        public void clear(Cache cache) {
+            super.clear(cache);
+            if (BranchScope.current().isPresent() && TransactionSynchronizationManager.isSynchronizationActive()) {
+                changed.add(cache);
+                pending.add(cache, this);
+                TransactionSynchronizationManager.registerSynchronization(this);
+            }
+        }
+
+        /** Runs after the branch's outcome, and removes what sessions that began before the change have published. */
+        @Override
+        public void afterCompletion(int status) {
+            for (Cache cache : changed) {
+                if (status != STATUS_ROLLED_BACK) {
+                    cache.clear();
+                }
+                pending.remove(cache, this);
+            }
+        }
+
+        private boolean isBypassed(Cache cache) {
+            return SnapshotGuard.currentRead().isPresent() || pending.contains(cache);
+        }
+
+        /** Such writes may come from another namespace, from plain JDBC or from an earlier call of a conversation. */
+        private static boolean maySeeUndecidedWrites() {
+            return TransactionSynchronizationManager.isActualTransactionActive()
+                    && BranchScope.current()
+                            .filter(scope -> !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                                    || !scope.enlistments().isEmpty())
+                            .isPresent();
         }
     }
 

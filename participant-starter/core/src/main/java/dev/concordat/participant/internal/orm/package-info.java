@@ -1,4 +1,4 @@
-/** Keeps the caches of MyBatis and EclipseLink out of consistent reads. */
+/** Keeps the caches of ORMs out of consistent reads, and undecided changes out of those caches. */
 @NullMarked
 package dev.concordat.participant.internal.orm;
 
