@@ -46,6 +46,7 @@
         <module>outbox</module>
         <module>pools</module>
         <module>libraries</module>
+        <module>services</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>boot-4.2</module>

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,23 +18,11 @@ class PoolMatrixIT {
                 .toList();
     }
 
-    /** Completes all pairs of values, and runs each pool in both commit modes on both databases. */
-    static List<PoolSetup> remainingPairs() {
-        return IntStream.range(0, 6)
-                .boxed()
-                .flatMap(pool -> Stream.of(
-                        setup(pool, pool + 1, pool / 2, pool),
-                        setup(pool, pool, pool / 2 + 1, pool + 1),
-                        setup(pool, pool + 1, pool / 2 + 1, pool + 2)))
-                .toList();
-    }
-
     static List<PoolSetup> remainingSetups() {
         List<PoolSetup> all = new ArrayList<>(IntStream.range(0, 72)
                 .mapToObj(i -> setup(i / 12, i % 2, i / 2, i / 4))
                 .toList());
         all.removeAll(everyPool());
-        all.removeAll(remainingPairs());
         return all;
     }
 
@@ -54,13 +41,6 @@ class PoolMatrixIT {
     @ParameterizedTest
     @MethodSource
     void everyPool(PoolSetup setup) throws SQLException {
-        runAllScenarios(setup);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @MethodSource
-    void remainingPairs(PoolSetup setup) throws SQLException {
         runAllScenarios(setup);
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.verification.pools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alibaba.druid.pool.DruidDataSource;
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -13,10 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
 import org.postgresql.core.BaseConnection;
 
 /** Compares the connections of a pool with their initial state. It uses the pool itself, never the starter's wrapper. */
-final class PoolInspector {
+public final class PoolInspector {
 
     private static final String POSTGRESQL_SESSION = """
             select current_setting('default_transaction_read_only') as default_read_only,
@@ -36,7 +38,7 @@ final class PoolInspector {
     private int writes;
 
     /** Records the state of a pool that the starter has not used yet. */
-    PoolInspector(Database database, DataSource pool, int size) throws SQLException {
+    public PoolInspector(Database database, DataSource pool, int size) throws SQLException {
         this.database = database;
         this.pool = pool;
         this.size = size;
@@ -50,7 +52,14 @@ final class PoolInspector {
     }
 
     /** Borrows every connection, compares it with its initial state, and stores a row through it. */
-    void assertUnchanged(String after) throws SQLException {
+    public void assertUnchanged(String after) throws SQLException {
+        try (Connection observer = database.connect()) {
+            assertUnchanged(after, observer);
+        }
+    }
+
+    /** Does the same, and counts the stored rows on {@code observer}, a connection outside the pool. */
+    public void assertUnchanged(String after, Connection observer) throws SQLException {
         List<Connection> connections = new ArrayList<>();
         try {
             for (int i = 0; i < size; i++) {
@@ -69,24 +78,33 @@ final class PoolInspector {
                 connection.close();
             }
         }
-        assertThat(count("plain_write")).as("plain writes after %s", after).isEqualTo(writes);
+        assertThat(count(observer, "plain_write"))
+                .as("plain writes after %s", after)
+                .isEqualTo(writes);
     }
 
     /** Counts committed rows on a connection of its own. */
     int count(String from) {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select count(*) from " + from)) {
-            row.next();
-            return row.getInt(1);
+        try (Connection connection = database.connect()) {
+            return count(connection, from);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** Druid's validation of a new connection leaves a transaction open. It rolls back any other on return. */
+    private static int count(Connection connection, String from) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select count(*) from " + from)) {
+            row.next();
+            return row.getInt(1);
+        }
+    }
+
+    /** A test query leaves a transaction open in these pools. They roll back any other on return. */
     private void endValidation(Connection connection) throws SQLException {
-        if (pool instanceof DruidDataSource) {
+        if (pool instanceof DruidDataSource
+                || (pool instanceof HikariDataSource hikari && hikari.getConnectionTestQuery() != null)
+                || (pool instanceof BasicDataSource dbcp && dbcp.getValidationQuery() != null)) {
             commitIfManual(connection);
         }
     }

@@ -5,11 +5,11 @@ import dev.concordat.verification.support.MySqlServer;
 import dev.concordat.verification.support.PostgresServer;
 
 /** The database servers, each of which starts on first use. */
-enum Server {
+public enum Server {
     POSTGRESQL,
     MARIADB;
 
-    Database createDatabase() {
+    public Database createDatabase() {
         return switch (this) {
             case POSTGRESQL -> PostgresServer.shared().createDatabase();
             case MARIADB -> MySqlServer.shared().createDatabase();

@@ -5,12 +5,12 @@ import javax.sql.DataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 
 /** The logging proxies that applications put around a pool. */
-enum JdbcProxy {
+public enum JdbcProxy {
     NONE,
     P6SPY,
     DATASOURCE_PROXY;
 
-    DataSource wrap(DataSource pool) {
+    public DataSource wrap(DataSource pool) {
         return switch (this) {
             case NONE -> pool;
             case P6SPY -> new P6DataSource(pool);

@@ -15,7 +15,7 @@ import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
 
 /** The supported connection pools. */
-enum Pool {
+public enum Pool {
     HIKARI,
     TOMCAT,
     DBCP2,
@@ -24,7 +24,7 @@ enum Pool {
     AGROAL;
 
     /** Creates a pool of at most {@code size} connections, with its defaults for all other settings. */
-    DataSource create(Database database, int size, boolean autoCommit) {
+    public DataSource create(Database database, int size, boolean autoCommit) {
         try {
             return switch (this) {
                 case HIKARI -> hikari(database, size, autoCommit);
@@ -40,7 +40,7 @@ enum Pool {
     }
 
     /** Closes a pool that {@link #create} returned. */
-    static void close(DataSource pool) {
+    public static void close(DataSource pool) {
         try {
             if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
                 tomcat.close(true);

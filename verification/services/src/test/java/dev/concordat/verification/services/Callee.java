@@ -1,0 +1,87 @@
+package dev.concordat.verification.services;
+
+import dev.concordat.verification.services.app.Surroundings;
+import dev.concordat.verification.support.Database;
+import java.io.IOException;
+import java.net.URI;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.web.client.RestClient;
+
+/** The called service, behind links that the test can break. */
+final class Callee implements AutoCloseable {
+
+    interface Launcher {
+        Instance start(Database route, URI coordinator, String instance) throws SQLException;
+    }
+
+    private final Database database;
+    private final Surroundings surroundings;
+    private final Launcher launcher;
+    private final URI coordinator;
+    private final AtomicInteger starts = new AtomicInteger();
+    private volatile Resources resources = new Resources();
+    private volatile Link toCoordinator;
+    private volatile Link toDatabase;
+    private volatile Link fromCaller;
+    private volatile Instance instance;
+
+    Callee(Database database, URI coordinator, Surroundings surroundings, Launcher launcher) {
+        this.coordinator = coordinator;
+        this.database = database;
+        this.surroundings = surroundings;
+        this.launcher = launcher;
+    }
+
+    /** Stops the running instance, if any, and starts a new one. */
+    Instance restart() throws IOException, SQLException {
+        resources.close();
+        URI server = URI.create(database.url().substring("jdbc:".length()));
+        toDatabase = resources.add(new Link(server.getHost(), server.getPort()));
+        toCoordinator = resources.add(new Link(coordinator.getHost(), coordinator.getPort()));
+        String url = database.url().replace(server.getAuthority(), "127.0.0.1:" + toDatabase.port());
+        instance = resources.add(launcher.start(
+                new Database(database.name(), url, database.user(), database.password()),
+                URI.create("http://127.0.0.1:" + toCoordinator.port()),
+                "i" + starts.incrementAndGet()));
+        reconnect();
+        return instance;
+    }
+
+    /** Breaks all of the instance's connections, ends its lease as an expiry would, and starts a new one. */
+    Instance kill() throws IOException, SQLException {
+        List.of(toDatabase, toCoordinator, fromCaller).forEach(Link::cut);
+        // The isolated instance waits for many timeouts as it closes.
+        Thread.ofPlatform().daemon().start(resources::close);
+        resources = new Resources();
+        RestClient.builder()
+                .requestFactory(new SimpleClientHttpRequestFactory())
+                .build()
+                .delete()
+                .uri(coordinator + "/v1/participants/callee/instances/i" + starts)
+                .retrieve()
+                .toBodilessEntity();
+        return restart();
+    }
+
+    void disconnect() {
+        fromCaller.cut();
+    }
+
+    /** Uses a new port, for which the caller has no broken connections in its pool. */
+    void reconnect() throws IOException {
+        fromCaller = resources.add(new Link("127.0.0.1", instance.port()));
+        surroundings.setCalleePort(fromCaller.port());
+    }
+
+    Instance instance() {
+        return instance;
+    }
+
+    @Override
+    public void close() {
+        resources.close();
+    }
+}

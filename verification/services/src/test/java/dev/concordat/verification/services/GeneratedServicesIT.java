@@ -1,0 +1,72 @@
+package dev.concordat.verification.services;
+
+import dev.concordat.verification.services.plan.Example;
+import dev.concordat.verification.services.plan.Generator;
+import dev.concordat.verification.services.plan.Pairwise;
+import dev.concordat.verification.services.plan.Plan;
+import dev.concordat.verification.services.plan.Suite;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Runs the suites that cover all pairs of values, or {@code services.count} whole suites from {@code services.seed} on.
+ * Services run one at a time, because the starter's detection of tasks without a context spans the JVM.
+ */
+@Tag("long")
+class GeneratedServicesIT {
+
+    /** The time that all failures of a run may spend on shrinking. */
+    private Duration shrinkingLeft = Duration.ofSeconds(Long.getLong("services.shrink", 180));
+
+    @TestFactory
+    Stream<DynamicTest> plansAreAtomicTransparentAndClean() {
+        return DynamicTest.stream(suites(), suite -> "seed " + suite.seed(), this::run);
+    }
+
+    private static Stream<Suite> suites() {
+        Long seed = Long.getLong("services.seed");
+        Long count = Long.getLong("services.count");
+        if (seed == null && count == null) {
+            return Pairwise.suites().stream();
+        }
+        long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
+        return LongStream.range(first, first + (count == null ? 1 : count)).mapToObj(Generator::suite);
+    }
+
+    private void run(Suite suite) {
+        try (Runner runner = new Runner()) {
+            for (Plan plan : suite.plans()) {
+                Example example = new Example(suite.service(), plan);
+                runner.run(example).ifPresent(violation -> {
+                    throw new AssertionError(
+                            "%s%nReplay with -Dit.test=GeneratedServicesIT -Dservices.seed=%d%s%nShrunk to:%s"
+                                    .formatted(
+                                            violation.getMessage(),
+                                            suite.seed(),
+                                            example,
+                                            shrink(runner, example, violation)),
+                            violation);
+                });
+            }
+            System.out.printf(
+                    "Seed %d: %d plans passed, of which %d committed%n",
+                    suite.seed(), suite.plans().size(), runner.commits());
+        }
+    }
+
+    private Example shrink(Runner runner, Example example, Violation violation) {
+        Instant end = Instant.now().plus(shrinkingLeft);
+        Example smallest = example.shrink(simpler -> Instant.now().isBefore(end)
+                && runner.run(simpler)
+                        .filter(found -> found.rule == violation.rule)
+                        .isPresent());
+        shrinkingLeft = Duration.between(Instant.now(), end);
+        return smallest;
+    }
+}

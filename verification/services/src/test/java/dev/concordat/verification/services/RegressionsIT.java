@@ -1,0 +1,62 @@
+package dev.concordat.verification.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.pools.JdbcProxy;
+import dev.concordat.verification.pools.Pool;
+import dev.concordat.verification.pools.Server;
+import dev.concordat.verification.services.plan.Example;
+import dev.concordat.verification.services.plan.Plan;
+import dev.concordat.verification.services.plan.Plan.Ending;
+import dev.concordat.verification.services.plan.Plan.Feature;
+import dev.concordat.verification.services.plan.Plan.Option;
+import dev.concordat.verification.services.plan.Plan.Repeat;
+import dev.concordat.verification.services.plan.Plan.Style;
+import dev.concordat.verification.services.plan.Plan.Threading;
+import dev.concordat.verification.services.plan.Plan.ValueKind;
+import dev.concordat.verification.services.plan.Service;
+import dev.concordat.verification.services.plan.Service.Access;
+import dev.concordat.verification.services.plan.Service.Client;
+import dev.concordat.verification.services.plan.Service.Setting;
+import dev.concordat.verification.services.plan.Step;
+import dev.concordat.verification.services.plan.Step.Action;
+import dev.concordat.verification.services.plan.Step.Route;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs plans that have failed. They are written out, because any change of the generator gives a seed other plans. */
+@Tag("long")
+class RegressionsIT {
+
+    @ParameterizedTest
+    @EnumSource(names = {"JPA", "MYBATIS"})
+    void cachesServeNeitherUndecidedNorReplacedRows(Access access) {
+        Service service = new Service(
+                Server.POSTGRESQL, Pool.HIKARI, JdbcProxy.NONE, access, Client.REST_CLIENT, Set.of(Setting.CACHES));
+        List<Step> steps = Stream.of(Action.INSERT, Action.PREFETCH)
+                .map(action -> new Step(action, Route.CALL, 0, false))
+                .toList();
+        try (Runner runner = new Runner()) {
+            for (Set<Feature> features : List.of(Set.<Feature>of(), Set.of(Feature.CONVERSATION))) {
+                for (Ending ending : List.of(Ending.RETURN, Ending.UNCHECKED_EXCEPTION)) {
+                    Plan plan = new Plan(
+                            features,
+                            Threading.CALLER,
+                            ValueKind.RECORD,
+                            ending,
+                            Style.TEMPLATE,
+                            Repeat.NONE,
+                            Set.of(Option.BYSTANDER),
+                            steps);
+                    assertThat(runner.run(new Example(service, plan)))
+                            .as("%s", plan)
+                            .isEmpty();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.concordat.verification.services.app;
+
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.Prepare;
+import dev.concordat.verification.services.plan.Plan;
+import dev.concordat.verification.services.plan.Plan.Feature;
+import dev.concordat.verification.services.plan.Plan.Style;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import org.springframework.transaction.annotation.Transactional;
+
+/** A method for each combination of annotation attributes that plans use. */
+class AnnotatedMethods {
+
+    /** The body is transient, so that it is not among the arguments that a key compares. */
+    public static final class Call {
+        public final String key;
+        public final String lock;
+        private final transient Callable<Receipt> body;
+
+        Call(Request request, Callable<Receipt> body) {
+            this.key = request.key();
+            this.lock = request.lock();
+            this.body = body;
+        }
+    }
+
+    static Method find(Plan plan) {
+        return Arrays.stream(AnnotatedMethods.class.getMethods())
+                .filter(method -> matches(method, plan))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean matches(Method method, Plan plan) {
+        GlobalTransactional global = method.getAnnotation(GlobalTransactional.class);
+        return global != null
+                && method.isAnnotationPresent(Transactional.class) == (plan.style() == Style.BOTH_ANNOTATIONS)
+                && global.idempotencyKey().isEmpty() != plan.has(Feature.KEY)
+                && (global.locks().length > 0) == plan.has(Feature.LOCK)
+                && (global.prepare() == Prepare.ON_REQUEST) == plan.has(Feature.CONVERSATION)
+                && global.saga() == plan.has(Feature.SAGA)
+                && (global.snapshot().length > 0) == plan.has(Feature.CONSISTENT_READ);
+    }
+
+    @GlobalTransactional
+    public Receipt global(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key")
+    public Receipt globalWithKey(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock")
+    public Receipt globalWithLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(prepare = Prepare.ON_REQUEST)
+    public Receipt globalWithConversation(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(saga = true)
+    public Receipt globalWithSaga(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock")
+    public Receipt globalWithKeyAndLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", prepare = Prepare.ON_REQUEST)
+    public Receipt globalWithKeyAndConversation(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", saga = true)
+    public Receipt globalWithKeyAndSaga(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock", prepare = Prepare.ON_REQUEST)
+    public Receipt globalWithLockAndConversation(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock", saga = true)
+    public Receipt globalWithLockAndSaga(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(prepare = Prepare.ON_REQUEST, saga = true)
+    public Receipt globalWithConversationAndSaga(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(snapshot = {"caller", "callee"})
+    public Receipt globalWithSnapshot(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional
+    @Transactional
+    public Receipt both(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key")
+    @Transactional
+    public Receipt bothWithKey(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(locks = "#call.lock")
+    @Transactional
+    public Receipt bothWithLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+
+    @GlobalTransactional(idempotencyKey = "#call.key", locks = "#call.lock")
+    @Transactional
+    public Receipt bothWithKeyAndLock(Call call, Value argument) throws Exception {
+        return call.body.call();
+    }
+}

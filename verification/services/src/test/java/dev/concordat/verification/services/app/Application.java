@@ -1,0 +1,104 @@
+package dev.concordat.verification.services.app;
+
+import dev.concordat.verification.services.client.Calls;
+import dev.concordat.verification.services.plan.Service;
+import dev.concordat.verification.services.plan.Service.Access;
+import dev.concordat.verification.services.plan.Service.Client;
+import dev.concordat.verification.services.plan.Service.Setting;
+import dev.concordat.verification.services.store.Store;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.scheduling.annotation.EnableAsync;
+
+/** Assembles a Spring Boot application from the libraries that a service names. */
+@EnableAutoConfiguration
+@EnableAsync
+@Import({
+    Actions.class,
+    Endpoints.class,
+    Interpreter.class,
+    Reservations.class,
+    Threads.class,
+    Threads.AsyncMethods.class
+})
+public class Application {
+
+    private static final List<String> AUTO_CONFIGURATIONS =
+            ImportCandidates.load(AutoConfiguration.class, null).getCandidates();
+
+    @Bean
+    JmsTemplate jmsTemplate(Surroundings surroundings) {
+        return new JmsTemplate(surroundings.broker.connectionFactory());
+    }
+
+    @Bean
+    AnnotatedMethods first() {
+        return new AnnotatedMethods();
+    }
+
+    @Bean
+    AnnotatedMethods second() {
+        return new AnnotatedMethods();
+    }
+
+    public static ConfigurableApplicationContext start(
+            Service service, Surroundings surroundings, DataSource dataSource, String... properties) {
+        List<Class<?>> sources = new ArrayList<>(List.of(Application.class, Calls.bean(service.client())));
+        sources.addAll(Store.beans(service.access()));
+        if (service.client() == Client.GRPC) {
+            sources.addAll(List.of(GrpcEndpoints.class, GrpcEndpoints.Handler.class));
+        }
+
+        return new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
+                .contextFactory(type -> new WarmContext())
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(Service.class, () -> service);
+                    context.registerBean(Surroundings.class, () -> surroundings);
+                    context.registerBean(
+                            "dataSource",
+                            DataSource.class,
+                            () -> dataSource,
+                            definition -> definition.setDestroyMethodName(""));
+                })
+                .properties(
+                        "spring.autoconfigure.exclude=" + unusedAutoConfigurations(service),
+                        "spring.jpa.open-in-view=" + (service.access() == Access.JPA_OPEN_IN_VIEW),
+                        "spring.threads.virtual.enabled=" + service.has(Setting.VIRTUAL_THREADS),
+                        "concordat.strict=" + service.has(Setting.STRICT),
+                        "concordat.one-phase-commit=" + service.has(Setting.ONE_PHASE_COMMIT),
+                        "concordat.participant.snapshots=" + service.has(Setting.SNAPSHOTS))
+                .properties(properties)
+                .run();
+    }
+
+    /** All libraries are on the class path, but a service configures only its own. */
+    private static String unusedAutoConfigurations(Service service) {
+        String used =
+                "Aop|TaskExecution|Jackson|TomcatServletWebServer|DispatcherServlet|WebMvc|Transaction|TransactionManagerCustomization|Reactor|"
+                        + switch (service.access()) {
+                            case JDBC_CLIENT, DATA_JDBC -> "DataSourceTransactionManager|JdbcTemplate|JdbcClient";
+                            case JPA, JPA_OPEN_IN_VIEW -> "HibernateJpa";
+                            case MYBATIS, MYBATIS_PLUS, JOOQ -> "DataSourceTransactionManager";
+                        }
+                        + switch (service.client()) {
+                            case REST_CLIENT -> "|HttpClient|ImperativeHttpClient|RestClient";
+                            case WEB_CLIENT -> "|HttpClient|ReactiveHttpClient|WebClient";
+                            case FEIGN, RETROFIT, GRPC -> "";
+                        };
+        return AUTO_CONFIGURATIONS.stream()
+                .filter(name ->
+                        !name.startsWith("dev.concordat.") && !name.matches(".*\\.(" + used + ")AutoConfiguration"))
+                .collect(Collectors.joining(","));
+    }
+}

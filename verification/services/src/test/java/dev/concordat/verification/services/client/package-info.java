@@ -1,0 +1,2 @@
+/** The same calls with each client library. */
+package dev.concordat.verification.services.client;

@@ -1,0 +1,136 @@
+package dev.concordat.verification.services.plan;
+
+import dev.concordat.verification.pools.JdbcProxy;
+import dev.concordat.verification.pools.Pool;
+import dev.concordat.verification.pools.Server;
+import dev.concordat.verification.services.plan.Plan.Ending;
+import dev.concordat.verification.services.plan.Plan.Feature;
+import dev.concordat.verification.services.plan.Plan.Option;
+import dev.concordat.verification.services.plan.Plan.Repeat;
+import dev.concordat.verification.services.plan.Plan.Style;
+import dev.concordat.verification.services.plan.Plan.Threading;
+import dev.concordat.verification.services.plan.Plan.ValueKind;
+import dev.concordat.verification.services.plan.Service.Access;
+import dev.concordat.verification.services.plan.Service.Client;
+import dev.concordat.verification.services.plan.Service.Setting;
+import dev.concordat.verification.services.plan.Step.Action;
+import dev.concordat.verification.services.plan.Step.Route;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Derives a service and its plans from a seed. */
+public final class Generator {
+
+    /** This many consecutive seeds combine every pool with every data access library. */
+    static final int CYCLE = Pool.values().length * Access.values().length;
+
+    private static final int PLANS = 25;
+    private static final int ATTEMPTS = 500;
+
+    private final SplittableRandom random;
+
+    private Generator(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    public static Suite suite(long seed) {
+        Generator generator = new Generator(seed);
+        Service service = generator.service(Math.floorMod(seed, CYCLE));
+        return new Suite(
+                seed,
+                service,
+                Stream.generate(() -> generator.plan(service))
+                        .flatMap(Optional::stream)
+                        .limit(PLANS)
+                        .toList());
+    }
+
+    private Service service(int index) {
+        int pools = Pool.values().length;
+        Set<Setting> settings = subset(Setting.values());
+        settings.addAll(subset(new Setting[] {Setting.SNAPSHOTS, Setting.ONE_PHASE_COMMIT}));
+        return new Service(
+                pick(Server.values()),
+                Pool.values()[index % pools],
+                pick(JdbcProxy.values()),
+                Access.values()[index / pools],
+                pick(Client.values()),
+                settings);
+    }
+
+    /** Chooses the main values once, so that those with many constraints are not rarer than others. */
+    private Optional<Plan> plan(Service service) {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (int i = Math.min(2, random.nextInt(6)); i > 0; i--) {
+            features.add(
+                    random.nextInt(5) == 0 ? pick(new Feature[] {Feature.KEY, Feature.LOCK}) : pick(Feature.values()));
+        }
+        Threading threading = random.nextInt(3) == 0 ? Threading.CALLER : pick(Threading.values());
+        ValueKind values = service.usesJpa() && random.nextBoolean() ? ValueKind.ENTITY : pick(ValueKind.values());
+        Ending ending = ending();
+        return Stream.generate(() -> new Plan(
+                        features,
+                        threading,
+                        values,
+                        ending,
+                        pick(Style.values()),
+                        random.nextBoolean() ? Repeat.OVERLAPPING : pick(Repeat.values()),
+                        subset(Option.values()),
+                        steps(features, threading)))
+                .limit(ATTEMPTS)
+                .filter(plan -> new Grammar(service, plan).isValid())
+                .findFirst();
+    }
+
+    /** Endings that wait or restart a service are rare. */
+    private Ending ending() {
+        return pick(Arrays.stream(Ending.values())
+                .flatMap(ending -> Collections.nCopies(
+                        switch (ending) {
+                            case RETURN -> 30;
+                            case UNCHECKED_EXCEPTION, CHECKED_EXCEPTION, RETRIED_CALL -> 10;
+                            case LOST_DECISION, REFUSED_COMMIT -> 6;
+                            case LOST_RESPONSE, TIMEOUT -> 2;
+                            case STOP, KILL -> 1;
+                        },
+                        ending)
+                        .stream())
+                .toArray(Ending[]::new));
+    }
+
+    private List<Step> steps(Set<Feature> features, Threading threading) {
+        Action[] actions = Arrays.stream(Action.values())
+                .filter(action -> switch (action) {
+                    case READ -> true;
+                    case INSERT, DEPOSIT, PREFETCH -> !features.contains(Feature.CONSISTENT_READ);
+                    case SEND -> features.contains(Feature.OUTBOX);
+                    case RESERVE, FIND_OR_RESERVE -> features.contains(Feature.TCC) || features.contains(Feature.SAGA);
+                })
+                .toArray(Action[]::new);
+        return Stream.generate(() -> new Step(
+                        pick(actions),
+                        random.nextInt(3) == 0 ? Route.LOCAL : pick(Route.values()),
+                        random.nextBoolean() ? 0 : random.nextInt(Step.CUSTOMERS),
+                        threading != Threading.CALLER && random.nextBoolean()))
+                .limit(random.nextInt(4) + random.nextInt(4))
+                .toList();
+    }
+
+    private <T> T pick(T[] values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    private <T> Set<T> subset(T[] values) {
+        return Arrays.stream(values)
+                .filter(value -> random.nextBoolean())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+}

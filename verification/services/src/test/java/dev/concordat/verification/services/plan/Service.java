@@ -1,0 +1,55 @@
+package dev.concordat.verification.services.plan;
+
+import dev.concordat.verification.pools.JdbcProxy;
+import dev.concordat.verification.pools.Pool;
+import dev.concordat.verification.pools.Server;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The libraries and settings of an application, which is deployed as a caller and a callee. */
+public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, Client client, Set<Setting> settings) {
+
+    public enum Access {
+        JDBC_CLIENT,
+        DATA_JDBC,
+        JPA,
+        JPA_OPEN_IN_VIEW,
+        MYBATIS,
+        MYBATIS_PLUS,
+        JOOQ
+    }
+
+    public enum Client {
+        REST_CLIENT,
+        WEB_CLIENT,
+        FEIGN,
+        RETROFIT,
+        GRPC
+    }
+
+    public enum Setting {
+        AUTO_COMMIT_OFF,
+        TWO_CONNECTIONS,
+        /** Druid's wall, or a test query. */
+        POOL_CHECKS,
+        /** The second-level and query caches of Hibernate or MyBatis. */
+        CACHES,
+        VIRTUAL_THREADS,
+        STRICT,
+        SNAPSHOTS,
+        ONE_PHASE_COMMIT
+    }
+
+    public Service {
+        settings = Collections.unmodifiableSet(new TreeSet<>(settings));
+    }
+
+    public boolean has(Setting setting) {
+        return settings.contains(setting);
+    }
+
+    public boolean usesJpa() {
+        return access == Access.JPA || access == Access.JPA_OPEN_IN_VIEW;
+    }
+}
