@@ -712,7 +712,7 @@
         <simulation.seeds>1000000</simulation.seeds>
         <simulation.threads>2</simulation.threads>
         <fuzz.inputs>1000000</fuzz.inputs>
-        <it.test>ProbeIT,RestartWithMigrationIT</it.test>
+        <it.test>ProbeIT,GeneratedServicesIT,RestartWithMigrationIT</it.test>
         <tags.excluded></tags.excluded>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>

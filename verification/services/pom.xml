@@ -11,6 +11,11 @@
   <name>Concordat :: verification :: services</name>
   <description>Tests the starter in services that a seed assembles from common libraries</description>
 
+  <properties>
+    <!-- The number of random services, each with 25 plans; empty for the fixed set that covers all pairs. -->
+    <services.count></services.count>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -138,7 +143,21 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <services.count>${services.count}</services.count>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>soak</id>
+      <properties>
+        <services.count>200</services.count>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -59,9 +59,9 @@ public final class Generator {
         settings.addAll(subset(new Setting[] {Setting.SNAPSHOTS, Setting.ONE_PHASE_COMMIT}));
         return new Service(
                 pick(Server.values()),
-                Pool.values()[index % pools],
+                List.of(Pool.values()).get(index % pools),
                 pick(JdbcProxy.values()),
-                Access.values()[index / pools],
+                List.of(Access.values()).get(index / pools),
                 pick(Client.values()),
                 settings);
     }

@@ -28,7 +28,7 @@ public final class Pairwise {
         while (!uncovered.isEmpty()) {
             Suite best = Generator.suite(Collections.max(
                     uncovered.keySet(),
-                    Comparator.comparing(seed -> uncovered.get(seed).size())));
+                    Comparator.comparingInt(seed -> uncovered.get(seed).size())));
             List<Plan> plans = new ArrayList<>();
             for (Plan plan : best.plans()) {
                 if (covered.addAll(pairs(best.service(), plan)) || plans.size() < FIRST_PLANS) {
