@@ -6,22 +6,22 @@ import java.io.IOException;
 import java.net.URI;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
+import tools.jackson.databind.JsonNode;
 
 /** The called service, behind links that the test can break. */
 final class Callee implements AutoCloseable {
 
     interface Launcher {
-        Instance start(Database route, URI coordinator, String instance) throws SQLException;
+        Instance start(Database route, URI coordinator) throws SQLException;
     }
 
     private final Database database;
     private final Surroundings surroundings;
     private final Launcher launcher;
     private final URI coordinator;
-    private final AtomicInteger starts = new AtomicInteger();
+
     private volatile Resources resources = new Resources();
     private volatile Link toCoordinator;
     private volatile Link toDatabase;
@@ -44,8 +44,7 @@ final class Callee implements AutoCloseable {
         String url = database.url().replace(server.getAuthority(), "127.0.0.1:" + toDatabase.port());
         instance = resources.add(launcher.start(
                 new Database(database.name(), url, database.user(), database.password()),
-                URI.create("http://127.0.0.1:" + toCoordinator.port()),
-                "i" + starts.incrementAndGet()));
+                URI.create("http://127.0.0.1:" + toCoordinator.port())));
         reconnect();
         return instance;
     }
@@ -56,14 +55,18 @@ final class Callee implements AutoCloseable {
         // The isolated instance waits for many timeouts as it closes.
         Thread.ofPlatform().daemon().start(resources::close);
         resources = new Resources();
-        RestClient.builder()
-                .requestFactory(new SimpleClientHttpRequestFactory())
-                .build()
-                .delete()
-                .uri(coordinator + "/v1/participants/callee/instances/i" + starts)
-                .retrieve()
-                .toBodilessEntity();
+        endLease();
         return restart();
+    }
+
+    private void endLease() {
+        RestClient client = RestClient.builder()
+                .requestFactory(new SimpleClientHttpRequestFactory())
+                .baseUrl(coordinator + "/v1/participants")
+                .build();
+        for (String name : client.get().retrieve().body(JsonNode.class).findValuesAsString("instance")) {
+            client.delete().uri("/callee/instances/{name}", name).retrieve().toBodilessEntity();
+        }
     }
 
     void disconnect() {

@@ -34,20 +34,18 @@ final class Deployment {
         this.service = service;
         tables = List.of(resources.add(new Tables(service.server())), resources.add(new Tables(service.server())));
         coordinator = resources.add(new InMemoryCoordinator("concordat"));
-        caller = resources.add(
-                start("caller", tables.getFirst(), tables.getFirst().database, coordinator.url(), "only"));
+        caller = resources.add(start("caller", tables.getFirst(), tables.getFirst().database, coordinator.url()));
         callee = resources.add(new Callee(
                 tables.getLast().database,
                 coordinator.url(),
                 surroundings,
-                (route, url, instance) -> start("callee", tables.getLast(), route, url, instance)));
+                (route, url) -> start("callee", tables.getLast(), route, url)));
         callee.restart();
         sender = resources.add(new Sender(surroundings));
         reference = new Reference(service, resources);
     }
 
-    private Instance start(String name, Tables own, Database route, URI coordinatorUrl, String instance)
-            throws SQLException {
+    private Instance start(String name, Tables own, Database route, URI coordinatorUrl) throws SQLException {
         return new Instance(
                 service,
                 surroundings,
@@ -55,7 +53,6 @@ final class Deployment {
                 route,
                 service.has(Setting.TWO_CONNECTIONS) ? 2 : 5,
                 "spring.application.name=" + name,
-                "concordat.participant.instance=" + instance,
                 "concordat.coordinator.urls=" + coordinatorUrl);
     }
 

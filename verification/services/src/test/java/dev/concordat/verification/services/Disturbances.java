@@ -70,7 +70,9 @@ final class Disturbances implements Request.Hooks {
             case STOP -> {
                 CompletableFuture<?> begun = deployment.callee.instance().shutdownBegun();
                 restart = Background.supply(deployment.callee::restart);
-                Background.await("the stop", begun);
+                // The in-memory coordinator would wait out the timeout for a vote that the shutdown overtakes.
+                CompletableFuture<?> awaited = plan.has(Feature.CONVERSATION) ? restart : begun;
+                Background.await("the stop", awaited);
             }
             default -> {}
         }

@@ -61,7 +61,7 @@ public record Plan(
         /** The coordinator responds to the commit with an abort. */
         REFUSED_COMMIT,
         TIMEOUT,
-        /** The callee shuts down during the commit, and restarts. */
+        /** The callee shuts down during the commit, or before that of a conversation, and restarts. */
         STOP,
         /** The callee loses its connections and its memory before the commit, and restarts. */
         KILL;
