@@ -7,6 +7,7 @@ import dev.concordat.verification.services.plan.Plan;
 import dev.concordat.verification.services.plan.Suite;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -36,7 +37,16 @@ class GeneratedServicesIT {
             return Pairwise.suites().stream();
         }
         long first = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
-        return LongStream.range(first, first + (count == null ? 1 : count)).mapToObj(Generator::suite);
+        return LongStream.range(first, first + (count == null ? 1 : count))
+                .mapToObj(Generator::suite)
+                .map(GeneratedServicesIT::selectPlan);
+    }
+
+    private static Suite selectPlan(Suite suite) {
+        Integer index = Integer.getInteger("services.plan");
+        return index == null
+                ? suite
+                : new Suite(suite.seed(), suite.service(), List.of(suite.plans().get(index)));
     }
 
     private void run(Suite suite) {
@@ -45,10 +55,13 @@ class GeneratedServicesIT {
                 Example example = new Example(suite.service(), plan);
                 runner.run(example).ifPresent(violation -> {
                     throw new AssertionError(
-                            "%s%nReplay with -Dit.test=GeneratedServicesIT -Dservices.seed=%d%s%nShrunk to:%s"
+                            "%s%nReplay with -Dit.test=GeneratedServicesIT -Dservices.seed=%d, and alone with -Dservices.plan=%d%s%nShrunk to:%s"
                                     .formatted(
                                             violation.getMessage(),
                                             suite.seed(),
+                                            Generator.suite(suite.seed())
+                                                    .plans()
+                                                    .indexOf(plan),
                                             example,
                                             shrink(runner, example, violation)),
                             violation);

@@ -78,7 +78,7 @@ record Actions(
 
     void write(Plan plan, Runnable work) {
         TransactionTemplate template = new TransactionTemplate(transactions);
-        if (plan.has(Option.OTHER_ISOLATION)) {
+        if (plan.has(Option.OTHER_ISOLATION) && service.canSetIsolation()) {
             template.setIsolationLevel(
                     service.server() == Server.MARIADB
                             ? Connection.TRANSACTION_READ_COMMITTED

@@ -15,6 +15,7 @@ import dev.concordat.verification.services.plan.Service.Client;
 import dev.concordat.verification.services.plan.Service.Setting;
 import dev.concordat.verification.services.plan.Step.Action;
 import dev.concordat.verification.services.plan.Step.Route;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -87,7 +88,17 @@ public final class Generator {
                         steps(features, threading)))
                 .limit(ATTEMPTS)
                 .filter(plan -> new Grammar(service, plan).isValid())
-                .findFirst();
+                .findFirst()
+                .map(plan -> withContention(service, plan));
+    }
+
+    /** Overlapping requests test a lock only if both change the customer that it guards. */
+    private static Plan withContention(Service service, Plan p) {
+        List<Step> steps = new ArrayList<>(p.steps());
+        steps.add(new Step(Action.DEPOSIT, Route.LOCAL, 0, false));
+        Plan contended = new Plan(
+                p.features(), p.threading(), p.values(), p.ending(), p.style(), p.repeat(), p.options(), steps);
+        return p.repeat() == Repeat.OVERLAPPING && new Grammar(service, contended).isValid() ? contended : p;
     }
 
     /** Endings that wait or restart a service are rare. */

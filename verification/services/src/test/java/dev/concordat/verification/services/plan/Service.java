@@ -49,6 +49,13 @@ public record Service(Server server, Pool pool, JdbcProxy proxy, Access access, 
         return settings.contains(setting);
     }
 
+    /** PostgreSQL's driver rejects that in the transaction that a test query leaves open, also without the starter. */
+    public boolean canSetIsolation() {
+        return server != Server.POSTGRESQL
+                || !has(Setting.AUTO_COMMIT_OFF)
+                || (!has(Setting.POOL_CHECKS) && pool != Pool.DRUID);
+    }
+
     public boolean usesJpa() {
         return access == Access.JPA || access == Access.JPA_OPEN_IN_VIEW;
     }
