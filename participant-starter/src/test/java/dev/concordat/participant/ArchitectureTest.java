@@ -157,6 +157,18 @@ class ArchitectureTest {
             slices().matching("dev.concordat.(**)").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule twoPhaseCommitDependsOnNoFeature = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    internal("annotation", "initiator", "incoming", "client", "context", "resource", "feature"))
+            .or()
+            .resideInAPackage(BASE + ".propagation")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(internal("saga", "lock", "snapshot", "idempotency", "onephase", "tcc"))
+            .because("features attach through TransactionFeature, ScopeExtension and Completion");
+
+    @ArchTest
     static final ArchRule protocolLogicUsesNoIoAndNoFramework = classes()
             .that()
             .resideInAnyPackage(PURE)
@@ -198,8 +210,17 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule transactionHandlingIsIndependentOfJdbc = noClasses()
             .that()
-            .resideInAnyPackage(
-                    internal("client", "context", "delivery", "http", "initiator", "resource", "threads", "web"))
+            .resideInAnyPackage(internal(
+                    "annotation",
+                    "client",
+                    "context",
+                    "delivery",
+                    "feature",
+                    "http",
+                    "initiator",
+                    "resource",
+                    "threads",
+                    "web"))
             .or()
             .resideInAnyPackage(BASE, BASE + ".propagation", BASE + ".spi")
             .should()

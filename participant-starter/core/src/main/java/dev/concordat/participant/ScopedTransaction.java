@@ -2,6 +2,7 @@ package dev.concordat.participant;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -38,11 +39,12 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
 
     @Override
     public TransactionId suspend() {
-        if (scope.saga().isEmpty()) {
+        SagaContext saga = SagaContext.of(scope).orElse(null);
+        if (saga == null) {
             return GlobalTransaction.super.suspend();
         }
-        scope.joinedTimeouts().longestUnmet().ifPresent(this::rejectSuspension);
-        scope.saga().get().requestSuspension();
+        saga.joinedTimeouts().longestUnmet().ifPresent(this::rejectSuspension);
+        saga.requestSuspension();
         return id();
     }
 

@@ -12,8 +12,8 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.cluster.RegisteredClusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ScopePolicy;
-import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
+import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.incoming.HolderLocator;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.incoming.Withdrawal;
@@ -194,10 +194,9 @@ class SeveralClustersTest {
                         context.getBean(Clusters.class),
                         scope -> null,
                         Withdrawal.NONE,
-                        TransactionLocks.UNAVAILABLE,
                         "i-1",
                         HolderLocator.NONE,
-                        scope -> {},
+                        TransactionFeatures.of(),
                         ScopePolicy.DEFAULT))
                 .doFilter(request, response, new MockFilterChain());
         return response;

@@ -1,30 +1,36 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.annotation.GlobalTransactionalAdvisor;
+import dev.concordat.participant.internal.annotation.GlobalTransactionalPostProcessor;
+import dev.concordat.participant.internal.annotation.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.ScopePolicy;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.guard.StrictMode;
+import dev.concordat.participant.internal.idempotency.IdempotentTransactions;
+import dev.concordat.participant.internal.idempotency.KeysWithoutDatabase;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
-import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
-import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
 import dev.concordat.participant.internal.initiator.IncompleteCommits;
+import dev.concordat.participant.internal.initiator.Initiator;
 import dev.concordat.participant.internal.initiator.InitiatorSettings;
-import dev.concordat.participant.internal.initiator.KeyedTransactions;
-import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
-import dev.concordat.participant.internal.initiator.SnapshotReader;
-import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.initiator.UnconfiguredTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.lock.LockFeature;
+import dev.concordat.participant.internal.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.properties.CoordinatorServiceProperties;
+import dev.concordat.participant.internal.saga.Sagas;
+import dev.concordat.participant.internal.snapshot.SnapshotReader;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
+import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -89,6 +95,24 @@ class ConcordatAutoConfiguration {
         return new IncompleteCommits();
     }
 
+    /** A repeated call must not begin a saga or wait for locks, and a saga must exist before it can hold them. */
+    @Bean
+    @ConditionalOnMissingBean
+    TransactionFeatures concordatFeatures(
+            SnapshotReader snapshots,
+            ObjectProvider<IdempotentTransactions> keys,
+            Clusters clusters,
+            Identity identity,
+            TransactionLocks locks,
+            OnePhaseCommits onePhase) {
+        return TransactionFeatures.of(
+                snapshots,
+                Objects.requireNonNullElseGet(keys.getIfAvailable(), KeysWithoutDatabase::new),
+                new Sagas(clusters, identity.participant(), locks),
+                new LockFeature(locks),
+                onePhase);
+    }
+
     @Bean
     @ConditionalOnMissingBean
     GlobalTransactionTemplate globalTransactionTemplate(
@@ -99,13 +123,10 @@ class ConcordatAutoConfiguration {
             ObjectProvider<EnlistmentStatus> enlistmentStatus,
             ObjectProvider<PlatformTransactionManager> managers,
             IncompleteCommits incomplete,
-            OnePhaseCommits onePhase,
             ObjectProvider<OwnBranches> ownBranches,
-            SnapshotReader snapshots,
-            ObjectProvider<KeyedTransactions> keys,
             ContextlessWork contextless,
             ScopePolicy policy,
-            TransactionLocks locks) {
+            TransactionFeatures features) {
         if (identity.missingSetting() != null) {
             return new UnconfiguredTransactionTemplate(identity.missingSetting());
         }
@@ -116,23 +137,19 @@ class ConcordatAutoConfiguration {
         }
         // Creating the client validates its settings, which must not wait for the first commit.
         clusters.defaultCluster().client();
+        Initiator initiator = new Initiator(
+                clusters,
+                new InitiatorSettings(
+                        identity.participant(),
+                        properties.timeout(),
+                        properties.coordinator().decisionBudget(),
+                        properties.coordinator().abortBudget(),
+                        properties.awaitCompletion(),
+                        properties.prepare()),
+                incomplete,
+                SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain);
         return new CoordinatedTransactionTemplate(
-                        clusters,
-                        new InitiatorSettings(
-                                identity.participant(),
-                                properties.timeout(),
-                                properties.coordinator().decisionBudget(),
-                                properties.coordinator().abortBudget(),
-                                properties.awaitCompletion(),
-                                properties.prepare()),
-                        () -> managers.stream().toList(),
-                        incomplete,
-                        SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
-                .withPolicy(policy, contextless)
-                .withOnePhase(onePhase)
-                .withSnapshots(snapshots)
-                .withKeys(keys.getIfAvailable())
-                .withLocks(locks);
+                initiator, features, () -> managers.stream().toList(), policy, contextless);
     }
 
     @Bean

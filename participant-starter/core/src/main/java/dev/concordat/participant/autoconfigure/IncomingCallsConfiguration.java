@@ -2,13 +2,12 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.ScopePolicy;
-import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.participant.internal.incoming.IncomingCalls;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.JdbcHolderLocator;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.resource.PhaseTwo;
-import dev.concordat.participant.internal.saga.Sagas;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ class IncomingCallsConfiguration {
             Clusters clusters,
             ObjectProvider<PhaseTwo> phaseTwo,
             ScopePolicy policy,
-            TransactionLocks locks) {
+            TransactionFeatures features) {
         // Cached, because a bean lookup per request costs as much as the rest of the filter.
         Supplier<@Nullable DataSourceRegistry> cachedRegistry =
                 SingletonSupplier.ofNullable(dataSources::getIfAvailable);
@@ -49,14 +48,13 @@ class IncomingCallsConfiguration {
                     PhaseTwo bean = phaseTwo.getIfAvailable();
                     return bean == null ? Set.of() : bean.withdraw(branches);
                 },
-                locks,
                 identity.incarnation(),
                 new JdbcHolderLocator(
                         identity.participant(),
                         properties.participant().prepare(),
                         cachedRegistry,
                         () -> clusters.anyAvailable().client()),
-                new Sagas(clusters, identity.participant())::join,
+                features,
                 policy);
     }
 }

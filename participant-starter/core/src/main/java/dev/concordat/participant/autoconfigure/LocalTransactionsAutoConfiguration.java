@@ -1,11 +1,11 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.annotation.AnnotationPlacement;
+import dev.concordat.participant.internal.annotation.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.IndependentSessionListener;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.PersistenceContexts;
-import dev.concordat.participant.internal.initiator.AnnotationPlacement;
-import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.jdbc.connection.SharedJpaConnections;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;

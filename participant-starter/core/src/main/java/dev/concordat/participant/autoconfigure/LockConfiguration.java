@@ -1,7 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.context.WaitReporter;
@@ -13,6 +12,7 @@ import dev.concordat.participant.internal.lock.CoordinatorTimedLocks;
 import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
 import dev.concordat.participant.internal.lock.CoordinatorWaitReporter;
 import dev.concordat.participant.internal.lock.IntegrationLockRegistry;
+import dev.concordat.participant.internal.lock.LockClient;
 import dev.concordat.participant.internal.lock.ShedLockProvider;
 import dev.concordat.participant.internal.properties.LockProperties;
 import dev.concordat.participant.internal.saga.SagaLocks;
@@ -81,7 +81,7 @@ class LockConfiguration {
     }
 
     private static Supplier<LockClient> client(ObjectProvider<CoordinatorClient> coordinators) {
-        return SingletonSupplier.of(() -> coordinators.getObject().locks())::obtain;
+        return SingletonSupplier.of(() -> new LockClient(coordinators.getObject()))::obtain;
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,9 +1,9 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.annotation.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
-import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
-import dev.concordat.participant.internal.initiator.OnePhaseCommits;
-import dev.concordat.participant.internal.initiator.OnePhasePostProcessor;
+import dev.concordat.participant.internal.onephase.OnePhaseCommits;
+import dev.concordat.participant.internal.onephase.OnePhasePostProcessor;
 import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.internal.properties.OnePhaseProperties;
 import dev.concordat.participant.internal.resource.ResourceRouter;

@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ScopeExtension;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -11,6 +12,7 @@ import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.Vote;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +63,14 @@ final class EnlistedCall implements OutgoingCall {
     }
 
     private TransactionHeader value() {
-        return new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
+        TransactionHeader header = new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
                 .withPrepare(scope.prepareMode())
                 .withCompactBranches()
-                .withLocked(scope.locks().isAnyHeld())
-                .withSaga(scope.saga().isPresent())
                 .withCluster(scope.cluster().headerParameter());
+        for (ScopeExtension extension : scope.extensions()) {
+            header = extension.beforeCall(header);
+        }
+        return header;
     }
 
     @Override
@@ -82,7 +86,7 @@ final class EnlistedCall implements OutgoingCall {
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
                     ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
-            SagaCalls.checkSteps(scope, address, header);
+            scope.extensions().forEach(extension -> extension.afterCall(this::callee, header));
             BranchesHeader verified = scope.clusterCheck().check(header, scope.branches());
             if (status < FIRST_ERROR) {
                 scope.branches().calls().recordResponse(branch, verified);
@@ -144,10 +148,14 @@ final class EnlistedCall implements OutgoingCall {
                             + " of response headers, 4 KiB by default in nginx: set proxy_buffer_size 16k and proxy_buffers 8 16k,"
                             + " or combine writes in fewer local transactions";
             scope.setFailureHint(detail);
-        } else if (status == FIRST_ERROR && scope.saga().isPresent()) {
-            BranchRefusedException rejected = onAbort(SagaCalls.rejectedBy(address));
-            markLost(detail);
-            throw rejected;
+        }
+        for (ScopeExtension extension : scope.extensions()) {
+            Optional<BranchRefusedException> rejected =
+                    extension.afterCallWithoutBranches(this::callee, status).map(this::onAbort);
+            if (rejected.isPresent()) {
+                markLost(detail);
+                throw rejected.get();
+            }
         }
         markLost(detail);
     }
@@ -198,5 +206,9 @@ final class EnlistedCall implements OutgoingCall {
 
     private void markLost(String detail) {
         scope.branches().calls().recordLost(branch, calls.participantAt(address), detail);
+    }
+
+    private String callee() {
+        return CallTarget.of(address).toString();
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.http.CallTarget;
 import dev.concordat.participant.internal.incoming.UnverifiedRoute;
 import dev.concordat.participant.propagation.KnownServers.Kind;
@@ -43,7 +44,7 @@ record LenientCall(
                 onWrite,
                 call.isEnlisted()
                         && !calls.isStrict()
-                        && call.scope().saga().isEmpty()
+                        && SagaContext.of(call.scope()).isEmpty()
                         && !calls.servers().isVerified(address));
     }
 
@@ -101,7 +102,7 @@ record LenientCall(
         boolean mayBeHeld = scope().prepareMode() == PrepareMode.ON_REQUEST;
         if (GATEWAY_ERRORS.contains(status) || (status == UNAVAILABLE && (kind == Kind.PARTICIPANT || mayBeHeld))) {
             onNoResponse("it was unavailable or timed out (" + status + ")");
-        } else if (status != UNAVAILABLE && scope().saga().isPresent()) {
+        } else if (status != UNAVAILABLE && SagaContext.of(scope()).isPresent()) {
             // The steps of a server with an older starter would never be cancelled.
             call.recordVotes(status, null);
         } else if (status == UNAVAILABLE || (status >= FIRST_ERROR && kind == Kind.PARTICIPANT)) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchesHeader;
@@ -62,7 +63,8 @@ sealed interface OutgoingCall extends CallAttempt permits EnlistedCall, ReadOnly
         AbortHeader abort = values == null || values.isEmpty() ? null : AbortHeader.parse(values.get(0));
         BranchRefusedException aborted = abort == null ? null : onAbort(abort);
         recordVotes(status, headers.apply(BranchesHeader.NAME));
-        if (aborted != null && SagaCalls.replacesResponse(abort)) {
+        // A call that aborted the transaction by failing keeps its own error.
+        if (aborted != null && abort != null && !abort.reason().equals(AbortCause.FAILED_CALL)) {
             throw aborted;
         }
     }

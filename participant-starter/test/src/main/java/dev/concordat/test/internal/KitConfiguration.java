@@ -1,9 +1,9 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.internal.initiator.OnePhaseCommits;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.onephase.OnePhaseCommits;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;

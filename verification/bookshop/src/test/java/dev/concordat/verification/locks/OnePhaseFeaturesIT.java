@@ -11,7 +11,7 @@ import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.Prepare;
 import dev.concordat.participant.internal.branch.OnePhaseOutcome;
-import dev.concordat.participant.internal.initiator.OnePhaseCommits;
+import dev.concordat.participant.internal.onephase.OnePhaseCommits;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import java.time.Duration;

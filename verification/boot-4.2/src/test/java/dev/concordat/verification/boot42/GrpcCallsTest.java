@@ -448,10 +448,9 @@ class GrpcCallsTest {
                 alone.clusters(),
                 alone.refusals(),
                 Withdrawal.NONE,
-                alone.locks(),
                 instance,
                 locator,
-                alone.sagas(),
+                alone.features(),
                 alone.policy())));
     }
 

@@ -24,7 +24,6 @@ public final class CoordinatorClient {
     private final CompletionWaiter completion;
     private final OutcomeClient outcomes;
     private final LeaseClient leases;
-    private final CutClient cuts;
     private final ClusterStateClient clusterState;
     private final ParticipantDirectory participants;
     private final boolean awaitsCompletion;
@@ -43,7 +42,6 @@ public final class CoordinatorClient {
         this.completion = new CompletionWaiter(transport);
         this.outcomes = new OutcomeClient(transport);
         this.leases = new LeaseClient(transport);
-        this.cuts = new CutClient(transport);
         this.clusterState = new ClusterStateClient(transport);
         this.participants = new ParticipantDirectory(transport);
     }
@@ -118,24 +116,14 @@ public final class CoordinatorClient {
         return transport.urls();
     }
 
-    /** Returns a client for locks and deadlock detection, which shares this one's connections. */
-    public LockClient locks() {
-        return new LockClient(transport);
-    }
-
-    /** Returns a client for sagas, which shares this one's connections. */
-    public SagaClient sagas() {
-        return new SagaClient(transport);
+    /** Returns the connections, for the clients of features. */
+    public CoordinatorTransport transport() {
+        return transport;
     }
 
     /** Returns a client for long polls, which shares this one's connections and preferred node. */
     public PollClient polls() {
         return new PollClient(transport);
-    }
-
-    /** Returns the client for consistent reads. */
-    public CutClient cuts() {
-        return cuts;
     }
 
     /** Returns the client for leases. */

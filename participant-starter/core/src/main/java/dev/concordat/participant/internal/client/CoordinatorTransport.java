@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * with the same body if a response is lost, and is hedged to the next if a node is slow. It pauses after each round
  * over the nodes, and ends when its budget is used up. Every request of the contract is idempotent. Thread-safe.
  */
-final class CoordinatorTransport {
+public final class CoordinatorTransport {
 
     /** Without this user agent, coordinators assume an older starter that knows only the old problem types. */
     private static final String USER_AGENT = "concordat-starter";
@@ -135,7 +135,7 @@ final class CoordinatorTransport {
     }
 
     /** Returns the number of nodes, at least one. */
-    int nodeCount() {
+    public int nodeCount() {
         return Math.max(1, nodeList.get().size());
     }
 
@@ -155,11 +155,16 @@ final class CoordinatorTransport {
         return response;
     }
 
-    RequestResult send(String method, String path, @Nullable String body, Duration budget) {
+    public RequestResult send(String method, String path, @Nullable String body, Duration budget) {
         return send(
                 (node, timeout, inlineWait) ->
                         attempt(request(method, path, body, Map.of(), node, timeout), inlineWait),
                 RequestBudget.of(budget));
+    }
+
+    /** Sends a request without a body on another thread, and ignores its result. */
+    public void sendInBackground(String method, String path, Duration budget) {
+        var unused = threads.call(() -> send(method, path, null, budget));
     }
 
     /** Posts a request with additional headers. */
@@ -210,7 +215,7 @@ final class CoordinatorTransport {
     }
 
     /** Sends a request that may take long to one node, once. An interrupt closes its connection. */
-    RequestResult sendAndWait(
+    public RequestResult sendAndWait(
             int nodeOffset, String method, String path, Map<String, String> headers, String body, Duration limit)
             throws InterruptedException {
         Endpoint node = node(nodeOffset);

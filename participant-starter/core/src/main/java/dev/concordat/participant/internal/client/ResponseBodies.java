@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Parses the bodies of coordinator responses. A body that is not JSON has no fields. */
-final class ResponseBodies {
+public final class ResponseBodies {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResponseBodies.class);
 
@@ -17,7 +17,7 @@ final class ResponseBodies {
 
     private ResponseBodies() {}
 
-    static DecisionResponse decision(RequestResult.Responded response) {
+    public static DecisionResponse decision(RequestResult.Responded response) {
         JsonValue body = tree(response.body());
         return new DecisionResponse(
                 response.status(),

@@ -11,14 +11,16 @@ import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionId;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The context of the global transaction that a thread works in: its id, its settings and its deadline on this machine's
- * monotonic clock. It holds the objects that track the branches, tasks, enlistments and locks.
+ * monotonic clock. It holds the objects that track the branches, tasks and enlistments, and the state of features.
  */
 public final class BranchScope {
 
@@ -39,15 +41,13 @@ public final class BranchScope {
     private final HeldEnlistments enlistments = new HeldEnlistments();
     private final AtomicReference<@Nullable String> failureHint = new AtomicReference<>();
     private final OpenTasks tasks;
-    private final JoinedTimeouts joinedTimeouts;
+    private final Duration timeout;
     private final ScopeCompletion completion = new ScopeCompletion();
-    private final ScopeLocks locks = new ScopeLocks(this);
+    private final List<ScopeExtension> extensions = new CopyOnWriteArrayList<>();
     private final ThreadOrigin origin = new ThreadOrigin(new WeakReference<>(this), null);
     private volatile ScopePolicy policy = ScopePolicy.DEFAULT;
     private volatile boolean beganInOwnWork;
-    private volatile @Nullable OnePhaseCommit onePhase;
     private volatile boolean hasRead;
-    private volatile @Nullable SagaContext saga;
     private volatile @Nullable SnapshotHeader snapshot;
 
     /** Creates a scope whose participants prepare when their calls return. */
@@ -91,7 +91,7 @@ public final class BranchScope {
         this.registry = registry;
         this.nanos = nanos;
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
-        this.joinedTimeouts = new JoinedTimeouts(timeLeft);
+        this.timeout = timeLeft;
         this.prepareMode = prepareMode;
         this.tasks = new OpenTasks(registry, this::nanosToDeadline);
         registry.setOpenListener(ContextSnapshot::markCurrentTaskParticipating);
@@ -174,29 +174,28 @@ public final class BranchScope {
         return deadline - nanos.getAsLong();
     }
 
-    /** Returns the timeouts of the running methods that have joined this scope. */
-    public JoinedTimeouts joinedTimeouts() {
-        return joinedTimeouts;
+    /** Returns the time that this scope had at its start. */
+    public Duration timeout() {
+        return timeout;
     }
 
-    /** Makes this the scope of a saga, before any work runs in it. */
-    public void setSaga(SagaContext context) {
-        saga = context;
+    /** Adds the state of a feature, before any work runs in this scope. */
+    public void extend(ScopeExtension extension) {
+        extensions.add(extension);
     }
 
-    /** Returns the saga; empty for any other transaction. */
-    public Optional<SagaContext> saga() {
-        return Optional.ofNullable(saga);
+    /** Returns the extensions in the order of their features. */
+    public Iterable<ScopeExtension> extensions() {
+        return extensions;
     }
 
-    /** Lets this initiator's transaction commit in one phase if it qualifies. */
-    public void allowOnePhase(OnePhaseCommit commit) {
-        onePhase = commit;
-    }
-
-    /** Returns the state of the one-phase commit; empty if the transaction always takes two phases. */
-    public Optional<OnePhaseCommit> onePhase() {
-        return Optional.ofNullable(onePhase);
+    public <X extends ScopeExtension> Optional<X> extension(Class<X> type) {
+        for (ScopeExtension extension : extensions) {
+            if (type.isInstance(extension)) {
+                return Optional.of(type.cast(extension));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns when participants prepare. */
@@ -250,11 +249,6 @@ public final class BranchScope {
     /** Returns the signal of this scope's end. */
     public ScopeCompletion completion() {
         return completion;
-    }
-
-    /** Returns this scope's transaction locks. */
-    public ScopeLocks locks() {
-        return locks;
     }
 
     /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */

@@ -20,7 +20,7 @@ public final class JoinedTimeouts {
     private final List<Duration> unmet = new ArrayList<>();
 
     /** {@code available} is the time that the scope had at its start. */
-    JoinedTimeouts(Duration available) {
+    public JoinedTimeouts(Duration available) {
         this.available = available;
     }
 

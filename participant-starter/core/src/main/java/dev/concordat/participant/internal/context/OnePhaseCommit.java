@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a transaction that may commit in one phase, which its initiator and its only branch share. Only the
  * initiator's thread changes it.
  */
-public final class OnePhaseCommit {
+public final class OnePhaseCommit implements ScopeExtension {
 
     private final Timeouts timeouts;
     private volatile @Nullable Object initiatingCall;
@@ -35,6 +35,11 @@ public final class OnePhaseCommit {
 
     public OnePhaseCommit(Timeouts timeouts) {
         this.timeouts = timeouts;
+    }
+
+    /** Returns the scope's state; empty if its transaction always takes two phases. */
+    public static Optional<OnePhaseCommit> of(BranchScope scope) {
+        return scope.extension(OnePhaseCommit.class);
     }
 
     public Timeouts timeouts() {

@@ -1,37 +1,35 @@
 package dev.concordat.participant.internal.context;
 
+import dev.concordat.protocol.TransactionHeader;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Acquires the transaction locks of one scope, and tracks whether its transaction holds any. Thread-safe. */
-public final class ScopeLocks {
+/**
+ * Acquires the transaction locks of one scope, and reports to callees whether its transaction holds any.
+ *
+ * @param heldByCaller whether the transaction held a lock when this call began
+ */
+public record ScopeLocks(BranchScope scope, TransactionLocks provider, boolean heldByCaller) implements ScopeExtension {
 
-    private final BranchScope scope;
-    private volatile TransactionLocks provider = TransactionLocks.UNAVAILABLE;
-    private volatile boolean heldByCaller;
-
-    ScopeLocks(BranchScope scope) {
-        this.scope = scope;
-    }
-
-    /** Sets where the scope acquires locks. */
-    public void setProvider(TransactionLocks provider) {
-        this.provider = provider;
-    }
-
-    void acquire(List<String> names, @Nullable Duration maxWait) {
-        provider.acquire(scope, names, maxWait);
+    static void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
+        scope.extension(ScopeLocks.class)
+                .map(ScopeLocks::provider)
+                .orElse(TransactionLocks.UNAVAILABLE)
+                .acquire(scope, names, maxWait);
         scope.branches().markLocked();
     }
 
-    /** Records that the transaction held a lock when this call began. */
-    public void markHeldByCaller() {
-        heldByCaller = true;
+    /** Whether the transaction has acquired a lock: in this scope, in a call that has returned to it, or before its own call. */
+    public static boolean isAnyHeld(BranchScope scope) {
+        return scope.branches().hasLocked()
+                || scope.extension(ScopeLocks.class)
+                        .filter(ScopeLocks::heldByCaller)
+                        .isPresent();
     }
 
-    /** Whether the transaction has acquired a lock: in this scope, in a call that has returned to it, or before its own call. */
-    public boolean isAnyHeld() {
-        return heldByCaller || scope.branches().hasLocked();
+    @Override
+    public TransactionHeader beforeCall(TransactionHeader header) {
+        return isAnyHeld(scope) ? header.withLocked(true) : header;
     }
 }

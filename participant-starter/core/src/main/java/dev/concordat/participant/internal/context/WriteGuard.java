@@ -63,7 +63,7 @@ public record WriteGuard<E extends RuntimeException>(
         if (scope.isReadOnly()) {
             throw rejectWrite(scope, "it requested the lock " + names, null);
         }
-        scope.locks().acquire(names, maxWait);
+        ScopeLocks.acquire(scope, names, maxWait);
     }
 
     /** Explains to the operator of the called service why a read-only scope rejected a write. */

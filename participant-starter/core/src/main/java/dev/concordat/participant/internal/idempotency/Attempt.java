@@ -7,8 +7,8 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.SagaContext;
-import dev.concordat.participant.internal.initiator.KeyedTransactions;
-import dev.concordat.participant.internal.initiator.RollbackRules;
+import dev.concordat.participant.internal.feature.RollbackRules;
+import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
 import java.util.Objects;
@@ -45,18 +45,15 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     }
 
     /** Runs the work of the transaction that has claimed the key. */
-    T run(
-            GlobalTransactionOptions options,
-            GlobalTransactionCallback<T, E> callback,
-            KeyedTransactions.Steps<T, E> steps)
+    T run(GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, TransactionFeature.Next next)
             throws E {
         try {
-            T result = steps.run(scope, transaction -> executeAndStore(options, callback, transaction));
+            T result = next.proceed(scope, transaction -> executeAndStore(options, callback, transaction));
             if (failedWithoutWork) {
                 releaseAfterErrorResult();
             } else if (onePhaseResult != null) {
                 commitInOnePhase(onePhaseResult);
-            } else if (scope.saga().isPresent()) {
+            } else if (SagaContext.of(scope).isPresent()) {
                 publish();
             }
             return result;
@@ -121,7 +118,9 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     /** Returns whether the transaction has nothing to commit, and then keeps it that way, because it ends without its key. */
     private boolean endsWithoutWork(GlobalTransactionOptions options) {
         boolean commitsEarlierSteps = options.resume() != null
-                && scope.saga().filter(SagaContext::isSuspensionRequested).isEmpty();
+                && SagaContext.of(scope)
+                        .filter(SagaContext::isSuspensionRequested)
+                        .isEmpty();
         if (commitsEarlierSteps || hasWork()) {
             return false;
         }
@@ -162,7 +161,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
         try {
             String text = result.get();
             if (allowOnePhase
-                    && scope.saga().isEmpty()
+                    && SagaContext.of(scope).isEmpty()
                     && !scope.wasUsed()
                     && !scope.tasks().wasAnySubmitted()) {
                 onePhaseResult = text;
@@ -179,7 +178,7 @@ final class Attempt<T extends @Nullable Object, E extends Throwable> {
     }
 
     private boolean storeInBranchOrStep(String result) {
-        return scope.saga().isEmpty()
+        return SagaContext.of(scope).isEmpty()
                 ? table.storeInBranch(call, claimant, result)
                 : KeySteps.run(scope, step -> table.storeInStep(call, claimant, step, result));
     }

@@ -3,8 +3,10 @@ package dev.concordat.participant.internal.idempotency;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.IdempotencyKeyInUseException;
+import dev.concordat.participant.internal.annotation.TypedCallback;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.initiator.KeyedTransactions;
+import dev.concordat.participant.internal.feature.CallPlan;
+import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.time.Duration;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
 /** Claims a call's key and runs the call, or waits for the call that has the key and returns its result. Thread-safe. */
-public final class IdempotentTransactions implements KeyedTransactions {
+public final class IdempotentTransactions implements TransactionFeature {
 
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 200;
@@ -47,8 +49,14 @@ public final class IdempotentTransactions implements KeyedTransactions {
     }
 
     @Override
-    public <T extends @Nullable Object, E extends Throwable> T execute(
-            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Steps<T, E> steps) throws E {
+    public boolean appliesTo(GlobalTransactionOptions options, CallPlan plan) {
+        return options.idempotencyKey() != null;
+    }
+
+    /** The callback's class identifies the operation, so no earlier feature may wrap it. */
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> T begin(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Next next) throws E {
         KeyedCall call = new KeyedCall(
                 Objects.requireNonNullElse(options.name(), ""),
                 Objects.requireNonNull(options.idempotencyKey()),
@@ -61,19 +69,19 @@ public final class IdempotentTransactions implements KeyedTransactions {
                 entities,
                 callback instanceof TypedCallback<T, E> typed ? typed.key().resultType() : null,
                 database.beans().getBeanClassLoader());
-        boolean saga = options.saga() || options.resume() != null;
+        boolean saga = options.saga();
         Duration waitLimit = saga && maxWait == null ? DEFAULT_SAGA_WAIT : maxWait;
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
             // Each poll begins a new transaction, so that waiting does not shorten the work's timeout.
-            BranchScope scope = steps.begin();
+            BranchScope scope = next.scope();
             Duration timeout = claimTimeout(scope, saga);
             Attempt<T, E> attempt = new Attempt<>(table, call, scope, results, onePhase);
             KeyTable.Row row = table.claim(call, scope.transaction(), timeout)
                     .or(() -> table.claim(call, scope.transaction(), claimTimeout(scope, saga)))
                     .orElse(null);
             if (row != null && row.transaction().equals(scope.transaction())) {
-                return attempt.run(options, callback, steps);
+                return attempt.run(options, callback, next);
             }
             if (row != null && row.result() != null) {
                 return attempt.replay(row);

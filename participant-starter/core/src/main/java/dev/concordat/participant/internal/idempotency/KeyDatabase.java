@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.internal.annotation.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.PersistenceContexts;
-import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;

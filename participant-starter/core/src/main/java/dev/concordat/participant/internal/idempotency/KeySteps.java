@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.idempotency;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -21,7 +22,7 @@ record KeySteps(KeyDatabase database) implements ParticipantResource {
     /** Enlists a step, and gives it its vote if {@code store} returns true. Otherwise the caller must abort the saga. */
     static boolean run(BranchScope scope, Predicate<BranchKey> store) {
         BranchId step = scope.branches().local().openIn(StepIds.tagOf(NAME));
-        scope.saga().orElseThrow().enlistStep(step);
+        SagaContext.of(scope).orElseThrow().enlistStep(step);
         boolean stored = store.test(scope.key(step));
         if (stored) {
             scope.branches().local().recordVote(step, Vote.PREPARED);

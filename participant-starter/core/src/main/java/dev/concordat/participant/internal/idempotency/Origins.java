@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
-import dev.concordat.participant.internal.initiator.KeyedTransactions.TypedCallback;
+import dev.concordat.participant.internal.annotation.TypedCallback;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
-import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.ScopeExtension;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -139,7 +139,7 @@ public final class IncomingCall {
     private synchronized BranchesHeader computeHeader(boolean failed, int status, @Nullable String problem) {
         BranchesHeader header = computedHeader;
         if (header == null) {
-            scope.saga().ifPresent(SagaContext::checkLostCalls);
+            scope.extensions().forEach(ScopeExtension::afterWork);
             header = scope.clusterCheck()
                     .addClusterIds(failed || status >= MIN_ERROR_STATUS ? finishFailure() : finishSuccess(problem));
             computedHeader = header;

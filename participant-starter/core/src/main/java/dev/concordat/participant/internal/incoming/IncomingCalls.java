@@ -5,14 +5,13 @@ import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ScopePolicy;
-import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.feature.TransactionFeatures;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.SnapshotHeader;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.internal.ClusterIds;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,23 +20,20 @@ import org.jspecify.annotations.Nullable;
  * Opens the scope of each call that arrives during a global transaction, over any transport. Thread-safe.
  *
  * @param refusals returns why no branch can currently begin in a scope, or null
- * @param locks where called methods acquire locks
  * @param instance the name of this instance
  * @param holderLocator finds the instance that holds the local transaction of an earlier call
- * @param sagas makes a scope part of its caller's saga
  */
 public record IncomingCalls(
         ParticipantName participant,
         ClusterLookup clusters,
         Function<BranchScope, @Nullable String> refusals,
         Withdrawal withdrawal,
-        TransactionLocks locks,
         String instance,
         HolderLocator holderLocator,
-        Consumer<BranchScope> sagas,
+        TransactionFeatures features,
         ScopePolicy policy) {
 
-    /** Creates the calls of a single instance with one cluster and no locks. */
+    /** Creates the calls of a single instance with one cluster and no features. */
     public IncomingCalls(
             ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
         this(
@@ -45,12 +41,9 @@ public record IncomingCalls(
                 ClusterLookup.only(ClusterIds.STANDARD),
                 refusals,
                 withdrawal,
-                TransactionLocks.UNAVAILABLE,
                 "alone",
                 HolderLocator.NONE,
-                scope -> {
-                    throw new IllegalStateException("A saga needs coordinators");
-                },
+                TransactionFeatures.of(),
                 ScopePolicy.DEFAULT);
     }
 
@@ -93,13 +86,7 @@ public record IncomingCalls(
         BranchScope scope = new BranchScope(
                 header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
         scope.setPolicy(policy, false);
-        scope.locks().setProvider(locks);
-        if (header.saga()) {
-            sagas.accept(scope);
-        }
-        if (header.locked()) {
-            scope.locks().markHeldByCaller();
-        }
+        features.inOrder().forEach(feature -> feature.receive(header, scope));
         String refusal = refusals.apply(scope);
         if (refusal != null) {
             throw new CallRejectedException(new Problem(

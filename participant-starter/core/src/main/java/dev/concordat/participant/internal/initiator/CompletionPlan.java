@@ -4,7 +4,6 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchRequest;
-import dev.concordat.protocol.Vote;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,28 +37,6 @@ public final class CompletionPlan {
 
         /** Final: the transaction may or may not be committed. */
         record Unknown(String detail) implements Step {}
-    }
-
-    /**
-     * Returns the first step of a transaction that holds locks. It is committed even if it has no branch, so that the
-     * caller learns if it lost its locks through an abort.
-     */
-    public static Step ofLockHolder(CompletionIntent intent) {
-        return intent instanceof CompletionIntent.NothingToCommit nothingToCommit
-                        && nothingToCommit.leftOut().isEmpty()
-                ? new Step.Commit(List.of())
-                : of(intent);
-    }
-
-    /** Returns the first step of a saga. It is committed even without a branch, because earlier requests may have added steps. */
-    public static Step ofSaga(CompletionIntent intent) {
-        if (intent instanceof CompletionIntent.Commit commit) {
-            // Read-only branches would count against the limit together with the enlisted ones.
-            return new Step.Commit(commit.branches().stream()
-                    .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
-                    .toList());
-        }
-        return intent instanceof CompletionIntent.Abort abort ? new Step.Abort(abort) : new Step.Commit(List.of());
     }
 
     /** Returns the first step. */

@@ -4,7 +4,7 @@ import dev.concordat.participant.GlobalTransaction;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.Propagation;
+import dev.concordat.participant.internal.feature.OptionRules;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.id.TransactionIds;
 import java.time.Clock;
@@ -35,8 +35,7 @@ public final class DisabledTransactionTemplate implements GlobalTransactionTempl
         if (options.idempotencyKey() != null && !warnedOfKeys.getAndSet(true)) {
             LOG.warn("Idempotency keys have no effect while the starter is disabled, so repeated calls run again");
         }
-        Propagation propagation = options.propagation();
-        if (propagation == Propagation.NOT_SUPPORTED || propagation == Propagation.NEVER) {
+        if (OptionRules.excludesTransactions(options.propagation())) {
             return callback.execute(null);
         }
         return callback.execute(new Placeholder(

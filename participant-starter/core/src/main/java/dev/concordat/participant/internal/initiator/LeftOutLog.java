@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.internal.branch.CompletionIntent;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.Vote;
 import java.util.List;
@@ -15,19 +14,20 @@ import org.slf4j.event.Level;
  * Logs the branch list of a commit that leaves branches out. If a restore of the coordinators loses the decision, this is the only
  * record of which prepared branches must not be committed. The {@code lost} command parses the line, so its format is fixed.
  */
-final class LeftOutLog {
+public final class LeftOutLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeftOutLog.class);
 
     private LeftOutLog() {}
 
-    /** Must precede the commit request, because the process may die after it. */
-    static void write(BranchScope scope, CompletionIntent intent) {
-        SagaContext.EarlierBranches earlier =
-                scope.saga().map(SagaContext::earlierBranches).orElse(SagaContext.EarlierBranches.NONE);
-        if (intent instanceof CompletionIntent.Abort
-                || scope.saga().filter(SagaContext::isSuspensionRequested).isPresent()
-                || !(scope.branches().hasLeftOutBranches() || earlier.hasLeftOut())) {
+    /**
+     * Must precede the commit request, because the process may die after it.
+     *
+     * @param earlier the ids of branches that earlier requests have enlisted for the commit
+     * @param leftOutEarlier whether those requests have left others out
+     */
+    public static void write(BranchScope scope, CompletionIntent intent, List<String> earlier, boolean leftOutEarlier) {
+        if (intent instanceof CompletionIntent.Abort || !(scope.branches().hasLeftOutBranches() || leftOutEarlier)) {
             return;
         }
         List<String> listed = intent instanceof CompletionIntent.Commit commit
@@ -42,8 +42,7 @@ final class LeftOutLog {
                 .log(
                         "Unlisted branches are left out of the commit, transaction={}, listed={}, leftOut={}",
                         scope.transaction(),
-                        Stream.concat(earlier.listed().stream(), listed.stream())
-                                .toList(),
+                        Stream.concat(earlier.stream(), listed.stream()).toList(),
                         leftOut);
     }
 }

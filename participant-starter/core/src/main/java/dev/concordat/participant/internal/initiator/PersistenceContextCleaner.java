@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
  * abort, their entities would be read as if they were stored, and written with the next change. Spring does the same
  * after a local rollback.
  */
-final class PersistenceContextCleaner {
+public final class PersistenceContextCleaner {
 
     private static final boolean JPA_PRESENT = ClassUtils.isPresent(
                     "org.springframework.orm.jpa.EntityManagerHolder", PersistenceContextCleaner.class.getClassLoader())
@@ -21,7 +21,7 @@ final class PersistenceContextCleaner {
     private PersistenceContextCleaner() {}
 
     /** Call this when a transaction has aborted or its outcome is unknown. */
-    static void clear() {
+    public static void clear() {
         if (JPA_PRESENT) {
             Jpa.clear();
         }

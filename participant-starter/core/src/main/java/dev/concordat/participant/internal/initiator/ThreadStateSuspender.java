@@ -13,13 +13,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * covers managers that are not beans or cannot suspend, such as the default one of a Spring Batch step. Supports only
  * {@code PROPAGATION_NOT_SUPPORTED}.
  */
-final class ThreadStateSuspender extends AbstractPlatformTransactionManager {
+public final class ThreadStateSuspender extends AbstractPlatformTransactionManager {
 
     private static final long serialVersionUID = 1L;
 
     private record Unbound(Map<Object, Object> resources) {}
 
-    ThreadStateSuspender() {
+    public ThreadStateSuspender() {
         setTransactionSynchronization(SYNCHRONIZATION_NEVER);
     }
 

@@ -3,7 +3,9 @@ package dev.concordat.participant.internal.initiator;
 import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.Propagation;
+import dev.concordat.participant.internal.feature.CallPlan;
+import dev.concordat.participant.internal.feature.CallerState;
+import dev.concordat.participant.internal.feature.OptionRules;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.CannotCreateTransactionException;
 
@@ -23,10 +25,7 @@ public final class UnconfiguredTransactionTemplate implements GlobalTransactionT
     @Override
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        Propagation propagation = options.propagation();
-        if (propagation == Propagation.REQUIRED
-                || propagation == Propagation.REQUIRES_NEW
-                || propagation == Propagation.MANDATORY) {
+        if (OptionRules.action(options.propagation(), CallerState.NONE) != CallPlan.Action.RUN_WITHOUT) {
             throw new CannotCreateTransactionException("Cannot begin a global transaction: " + missingSetting);
         }
         return callback.execute(null);

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.lock;
 
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.protocol.LockName;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.lock;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CompletingTransaction;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.protocol.LockName;
@@ -33,8 +34,8 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
 
     /** Creates the locks of a service; {@code participant} begins the holder names that operators see. */
     public CoordinatorTimedLocks(Supplier<Clusters> clusters, ParticipantName participant) {
-        this.grants =
-                new Grants(() -> clusters.get().defaultCluster().client().locks(), participant.value(), abandoned::add);
+        this.grants = new Grants(
+                () -> new LockClient(clusters.get().defaultCluster().client()), participant.value(), abandoned::add);
         this.context = new AcquiredLock.Context(grants, new DeferredReleases(), () -> BranchScope.current()
                 .filter(scope -> !scope.isReadOnly())
                 .map(scope -> new TransactionWatch(
@@ -85,9 +86,10 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
             TransactionId id, @Nullable TransactionWatch transaction, LockName name, Duration ttl, Duration maxWait)
             throws InterruptedException {
         long begin = System.nanoTime();
-        Duration mutexWait = transaction != null && transaction.scope().saga().isPresent()
-                ? Collections.max(List.of(maxWait, RELEASE_TIME))
-                : maxWait;
+        Duration mutexWait =
+                transaction != null && SagaContext.of(transaction.scope()).isPresent()
+                        ? Collections.max(List.of(maxWait, RELEASE_TIME))
+                        : maxWait;
         Grant mutex = grants.acquire(AuxiliaryLocks.mutex(id, name), Collections.max(List.of(ttl, maxWait)), mutexWait)
                 .orElse(null);
         if (mutex == null) {

@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.lock;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
@@ -98,7 +98,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                             remaining -> new TransactionLocksRequest(
                                     locks,
                                     remaining,
-                                    scope.saga().isPresent() ? null : timeout(scope, maxTimeout),
+                                    SagaContext.of(scope).isPresent() ? null : timeout(scope, maxTimeout),
                                     null,
                                     callee));
         } catch (InterruptedException e) {

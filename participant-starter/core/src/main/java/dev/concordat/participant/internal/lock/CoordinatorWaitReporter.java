@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.lock;
 
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.support.DaemonThreads;
 import dev.concordat.protocol.DeadlockView;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.lock;
 
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.LockName;
 import java.time.Duration;
 import java.util.Collections;
@@ -94,7 +95,7 @@ final class DeferredRelease {
         }
         try {
             // A request may have resumed the saga and used the lock meanwhile.
-            finished = transaction.scope().saga().isEmpty() || transaction.hasFinished();
+            finished = SagaContext.of(transaction.scope()).isEmpty() || transaction.hasFinished();
             if (finished) {
                 marker.release();
                 grant.release();

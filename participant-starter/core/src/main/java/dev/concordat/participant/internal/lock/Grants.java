@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.lock;
 
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.protocol.LockName;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.lock;
 
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.request.CommitReply.NothingDecided;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;

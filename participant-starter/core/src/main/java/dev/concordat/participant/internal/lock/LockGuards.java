@@ -6,7 +6,6 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -64,9 +63,7 @@ public final class LockGuards implements ParticipantResource {
         if (id.length() > BranchId.MAX_LENGTH) {
             throw tooLarge(guarded, "its id is too long. Flatten the call chain");
         }
-        LockClient.Reply reply = coordinators
-                .apply(guarded)
-                .locks()
+        LockClient.Reply reply = new LockClient(coordinators.apply(guarded))
                 .enlist(
                         guarded.transaction(),
                         new BranchRequest(id, participant.value(), Vote.PREPARED.wireName(), null));

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.lock;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.Outcome;
@@ -33,7 +34,7 @@ final class TransactionWatch {
         this.cluster = cluster;
         this.participant = participant;
         // An abandoned grant of the completion lock blocks no application, and soon expires.
-        this.grants = new Grants(cluster::locks, participant.value(), abandoned -> {});
+        this.grants = new Grants(() -> new LockClient(cluster), participant.value(), abandoned -> {});
         this.completion = AuxiliaryLocks.completion(scope.transaction());
     }
 
@@ -65,12 +66,12 @@ final class TransactionWatch {
     }
 
     private void requestCompletion(Duration maxTimeout) {
-        new CoordinatorTransactionLocks(cluster::locks, participant, Duration.ZERO)
+        new CoordinatorTransactionLocks(() -> new LockClient(cluster), participant, Duration.ZERO)
                 .request(
                         scope,
                         scope.transaction(),
                         List.of(completion.value()),
-                        scope.saga().isPresent() ? SAGA_WAIT : null,
+                        SagaContext.of(scope).isPresent() ? SAGA_WAIT : null,
                         maxTimeout);
     }
 
@@ -95,14 +96,14 @@ final class TransactionWatch {
 
     /** Whether the transaction is known to be decided, or this scope has suspended it. */
     boolean isEnding() {
-        return scope.saga()
+        return SagaContext.of(scope)
                 .map(saga -> !isOpen() && (saga.isSuspensionRequested() || isDecided()))
                 .orElseGet(this::isDecided);
     }
 
     /** Whether the transaction may commit a prepared branch. A long saga cannot, so it returns abort for any unlisted branch. */
     boolean mayCommitPrepared() {
-        return scope.saga().isEmpty() || !isOpen() || !isDecided();
+        return SagaContext.of(scope).isEmpty() || !isOpen() || !isDecided();
     }
 
     /** Aborts the transaction, unless it has already left this scope. */

@@ -77,7 +77,7 @@ public final class ScopeEnlister implements Enlister {
     }
 
     private static BranchId open(BranchScope scope, String resource, String operation) {
-        SagaContext saga = scope.saga().orElse(null);
+        SagaContext saga = SagaContext.of(scope).orElse(null);
         if (saga == null || !StepIds.isStepResource(resource)) {
             return scope.branches().local().openIn(ResourceTag.of(resource));
         }

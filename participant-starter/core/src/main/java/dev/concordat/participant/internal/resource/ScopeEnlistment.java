@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.branch.StepIds;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
@@ -51,7 +52,7 @@ final class ScopeEnlistment implements Enlistment {
     public void prepared() {
         end();
         scope.branches().local().recordVote(branch, Vote.PREPARED, work, "");
-        scope.saga().filter(saga -> !StepIds.isStep(branch)).ifPresent(saga -> saga.guard(branch));
+        SagaContext.of(scope).filter(saga -> !StepIds.isStep(branch)).ifPresent(saga -> saga.guard(branch));
     }
 
     @Override

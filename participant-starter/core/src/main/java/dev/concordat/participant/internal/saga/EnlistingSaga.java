@@ -2,8 +2,8 @@ package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.JoinedTimeouts;
 import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.protocol.AbortHeader;
@@ -25,6 +25,7 @@ final class EnlistingSaga implements SagaContext {
     private final ParticipantName participant;
     private final Suspensions.@Nullable Claim claim;
     private final Set<BranchId> guarded = ConcurrentHashMap.newKeySet();
+    private final JoinedTimeouts joinedTimeouts;
     private volatile boolean suspensionRequested;
     private volatile boolean beforeBody;
 
@@ -38,6 +39,7 @@ final class EnlistingSaga implements SagaContext {
         this.coordinators = coordinators;
         this.participant = participant;
         this.claim = claim;
+        this.joinedTimeouts = new JoinedTimeouts(scope.timeout());
         this.beforeBody = claim != null;
     }
 
@@ -78,8 +80,22 @@ final class EnlistingSaga implements SagaContext {
         }
     }
 
+    /** A branch prepares only once the cancels are certain to wait for it, even after a crash. */
     @Override
-    public void checkLostCalls() {
+    public void beforePrepare(BranchId branch) {
+        guard(branch);
+        scope.branches().globalAbortCause().ifPresent(cause -> {
+            throw new BranchRefusedException(scope.transaction(), cause.detail(), null);
+        });
+    }
+
+    @Override
+    public JoinedTimeouts joinedTimeouts() {
+        return joinedTimeouts;
+    }
+
+    @Override
+    public void afterWork() {
         LostCalls.check(scope, coordinators);
     }
 
@@ -106,17 +122,8 @@ final class EnlistingSaga implements SagaContext {
     }
 
     @Override
-    public EarlierBranches earlierBranches() {
-        return claim == null ? EarlierBranches.NONE : claim.earlier();
-    }
-
-    @Override
     public Optional<BranchId> resumptionPrefix() {
         return Optional.ofNullable(claim).map(Suspensions.Claim::prefix);
-    }
-
-    Suspensions.@Nullable Claim claim() {
-        return claim;
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.ResourceTag;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.spi.CommitOutcome;
@@ -67,8 +66,7 @@ public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantRes
 
     /** Commits, so that the holder does not count as a failure. A holder that has aborted or is gone needs nothing. */
     private Optional<String> decideHolder(TransactionId holder) {
-        SagaClient.Reply reply =
-                clusters.get().defaultCluster().client().sagas().commit(holder);
+        SagaClient.Reply reply = new SagaClient(clusters.get().defaultCluster().client()).commit(holder);
         return reply.isOk() || reply.isConflict() || reply.isNotFound()
                 ? Optional.empty()
                 : Optional.of("the default cluster did not end " + holder + ", which holds the saga's locks: "
@@ -76,10 +74,7 @@ public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantRes
     }
 
     private Optional<String> awaitSaga(TransactionId holder, TransactionId saga) {
-        String name = clusters.get()
-                .defaultCluster()
-                .client()
-                .sagas()
+        String name = new SagaClient(clusters.get().defaultCluster().client())
                 .find(holder)
                 .body()
                 .path("name")
@@ -88,7 +83,7 @@ public record HolderLinks(Supplier<Clusters> clusters) implements ParticipantRes
         if (cluster.isEmpty()) {
             return Optional.of("this instance could not find the cluster of saga " + saga + ": " + name);
         }
-        SagaClient.Reply view = cluster.get().client().sagas().find(saga);
+        SagaClient.Reply view = new SagaClient(cluster.get().client()).find(saga);
         boolean finished = view.isOk()
                 && view.body().hasNonNull("decision")
                 && view.body()

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.StepIds;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -40,7 +39,7 @@ record Markers(CoordinatorClient cluster, ParticipantName participant, Transacti
     }
 
     Optional<CommitReply> suspend(List<BranchRequest> branches) {
-        SagaClient coordinators = cluster.sagas();
+        SagaClient coordinators = new SagaClient(cluster);
         Optional<SagaClient.Reply> rejected = branches.stream()
                 .map(branch -> coordinators.enlist(saga, branch))
                 .filter(reply -> !reply.isOk())
@@ -72,7 +71,7 @@ record Markers(CoordinatorClient cluster, ParticipantName participant, Transacti
             return Optional.empty();
         }
         String name = Instant.now().plus(timeout).toEpochMilli() + ":" + UUID.randomUUID();
-        SagaClient.Reply reply = cluster.sagas().enlist(saga, marker(RESUMED + number, name));
+        SagaClient.Reply reply = new SagaClient(cluster).enlist(saga, marker(RESUMED + number, name));
         return Suspensions.isAccepted(saga, reply) ? Optional.of(new BranchId("r" + number)) : Optional.empty();
     }
 

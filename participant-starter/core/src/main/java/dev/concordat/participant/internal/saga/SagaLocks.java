@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
 import dev.concordat.protocol.BranchRequest;
@@ -53,7 +53,7 @@ public final class SagaLocks implements TransactionLocks {
 
     @Override
     public void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
-        if (scope.saga().isEmpty()
+        if (SagaContext.of(scope).isEmpty()
                 || scope.cluster().isDefault()
                 || scope.branches().ownBranch().isPresent()
                 || !servesEverySaga()) {
@@ -77,8 +77,8 @@ public final class SagaLocks implements TransactionLocks {
     }
 
     private TransactionId holderOf(BranchScope scope) {
-        SagaClient own = clusters.get().get(scope.cluster()).client().sagas();
-        synchronized (scope.locks()) {
+        SagaClient own = new SagaClient(clusters.get().get(scope.cluster()).client());
+        synchronized (SagaContext.of(scope).orElseThrow()) {
             return require(own.find(scope.transaction()))
                     .body()
                     .path("branches")
@@ -92,7 +92,7 @@ public final class SagaLocks implements TransactionLocks {
 
     /** The saga is linked last, so a holder that a failure leaves incomplete gets no locks, and ends at its deadline. */
     private TransactionId beginHolder(BranchScope scope, SagaClient own) {
-        SagaClient home = clusters.get().defaultCluster().client().sagas();
+        SagaClient home = new SagaClient(clusters.get().defaultCluster().client());
         TransactionId holder = ids.next();
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
         require(home.begin(holder, HolderLinks.NAME_PREFIX + scope.cluster().id(), timeout));

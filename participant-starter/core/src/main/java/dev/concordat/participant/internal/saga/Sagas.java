@@ -1,63 +1,87 @@
 package dev.concordat.participant.internal.saga;
 
 import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionCallback;
 import dev.concordat.participant.GlobalTransactionOptions;
-import dev.concordat.participant.Propagation;
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.request.CommitReply;
-import dev.concordat.protocol.BranchRequest;
+import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.feature.CallPlan;
+import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.protocol.ParticipantName;
-import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.IllegalTransactionStateException;
 
-/** Begins, joins, suspends and resumes sagas. Thread-safe. */
-public record Sagas(Clusters clusters, ParticipantName participant) {
-
-    /** The default time after which a request that has resumed a saga is presumed dead. */
-    public static final Duration RESUME_TIMEOUT = Duration.ofMinutes(5);
+/** Begins, joins and resumes sagas. Thread-safe. */
+public record Sagas(Clusters clusters, ParticipantName participant, TransactionLocks locks)
+        implements TransactionFeature {
 
     private static final int MAX_NAME = 200;
 
-    /** Rejects options with which the work would silently run outside the saga that they ask for. */
-    public static void validate(GlobalTransactionOptions options) {
-        if (!options.saga() && options.resume() == null) {
-            return;
-        }
-        BranchScope current = BranchScope.current().orElse(null);
-        Propagation propagation = options.propagation();
-        boolean begins =
-                propagation == Propagation.REQUIRES_NEW || (propagation == Propagation.REQUIRED && current == null);
-        require(options.snapshot().isEmpty(), "A snapshot is read-only, so it cannot be a saga. Remove one of the two");
-        require(
-                propagation != Propagation.NOT_SUPPORTED && propagation != Propagation.NEVER,
-                "A saga is a global transaction, which the propagation " + propagation + " excludes. Use REQUIRED");
-        if (options.resume() != null) {
-            require(
-                    begins,
-                    "A call that resumes a saga cannot join another transaction. Use REQUIRED outside of transactions, or REQUIRES_NEW");
-        }
-        require(
-                begins || current == null || current.saga().isPresent(),
-                "A saga cannot join a transaction that is not one, because its steps would be cancelled in no particular order. Set saga = true where that transaction begins, or use REQUIRES_NEW");
+    @Override
+    public boolean appliesTo(GlobalTransactionOptions options, CallPlan plan) {
+        return options.saga();
     }
 
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalTransactionStateException(message);
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> T begin(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> work, Next next) throws E {
+        BranchScope scope = options.resume() == null
+                ? beginAtCoordinators(inClusterWithLocks(next.scope()), options)
+                : resume(options.resume(), next.scope(), options);
+        return next.proceed(scope, transaction -> {
+            SagaContext.of(scope).orElseThrow().setBeforeBody(false);
+            return work.execute(transaction);
+        });
+    }
+
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> GlobalTransactionCallback<T, E> join(
+            GlobalTransactionOptions options, BranchScope scope, GlobalTransactionCallback<T, E> work) {
+        SagaContext saga = SagaContext.of(scope).orElse(null);
+        if (saga == null) {
+            return work;
         }
+        return transaction -> {
+            saga.joinedTimeouts().enter(options.timeout());
+            try {
+                return work.execute(transaction);
+            } finally {
+                saga.joinedTimeouts().exit(options.timeout());
+            }
+        };
+    }
+
+    @Override
+    public void receive(TransactionHeader header, BranchScope scope) {
+        if (header.saga()) {
+            scope.extend(new EnlistingSaga(scope, coordinators(scope), participant, null));
+            scope.extend(new SagaCalls(scope));
+        }
+    }
+
+    /** Moves a new saga to the default cluster if a request that resumes it could acquire locks only there. */
+    private BranchScope inClusterWithLocks(BranchScope scope) {
+        return clusters.hasMultiple()
+                        && clusters.anyAvailable().equals(clusters.defaultCluster())
+                        && !locks.servesEverySaga()
+                ? new BranchScope(
+                        scope.transaction(),
+                        scope.branches(),
+                        scope.timeout(),
+                        System::nanoTime,
+                        scope.prepareMode(),
+                        clusters.defaultOwner())
+                : scope;
     }
 
     /** Begins the scope's transaction as a saga at the coordinators. One that is begun without a response ends at its deadline. */
-    public void begin(BranchScope scope, GlobalTransactionOptions options) {
+    private BranchScope beginAtCoordinators(BranchScope scope, GlobalTransactionOptions options) {
         Duration timeout = Duration.ofMillis(Math.max(1, scope.timeLeft().toMillis()));
         SagaClient.Reply reply = coordinators(scope).begin(scope.transaction(), wireName(options.name()), timeout);
         if (reply.isLost()) {
@@ -71,7 +95,7 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                             + " (sagas need upgraded coordinators, and a timeout within their concordat.max-saga-lifetime)",
                     null);
         }
-        initiate(scope, null);
+        return initiate(scope, null);
     }
 
     private static @Nullable String wireName(@Nullable String name) {
@@ -80,37 +104,29 @@ public record Sagas(Clusters clusters, ParticipantName participant) {
                 : name.substring(0, Math.min(name.length(), MAX_NAME)).replaceAll("\\p{Cc}", " ");
     }
 
-    /** Makes the scope of an incoming call part of its caller's saga. */
-    public void join(BranchScope scope) {
-        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, null));
-    }
-
     /** Returns the scope of a suspended saga, which no other request can resume until it is suspended again. */
-    public BranchScope resume(TransactionId id, Duration timeout, boolean tolerateLostCalls, PrepareMode prepare) {
-        Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id, timeout);
+    private BranchScope resume(TransactionId id, BranchScope request, GlobalTransactionOptions options) {
+        Suspensions.Claim claim = new Suspensions(clusters, participant).claim(id, request.timeLeft());
         BranchScope scope = new BranchScope(
                 id,
-                BranchRegistry.ofResumedSaga(claim.prefix(), participant, tolerateLostCalls),
+                BranchRegistry.ofResumedSaga(claim.prefix(), participant, options.tolerateLostCalls()),
                 Duration.between(Instant.now(), claim.deadline()),
                 System::nanoTime,
-                prepare,
+                request.prepareMode(),
                 claim.cluster());
-        initiate(scope, claim);
+        return initiate(scope, claim);
+    }
+
+    private BranchScope initiate(BranchScope scope, Suspensions.@Nullable Claim claim) {
+        scope.branches().requireDecision();
+        EnlistingSaga saga = new EnlistingSaga(scope, coordinators(scope), participant, claim);
+        scope.extend(saga);
+        scope.extend(new SagaCalls(scope));
+        scope.extend(new SagaCompletion(scope, saga, new Suspensions(clusters, participant), claim));
         return scope;
     }
 
-    /** Stores the votes of the scope's branches and leaves the saga open. Returns empty if that has succeeded. */
-    public Optional<CommitReply> suspend(BranchScope scope, List<BranchRequest> branches) {
-        Suspensions.Claim claim = scope.saga().orElse(null) instanceof EnlistingSaga saga ? saga.claim() : null;
-        return new Suspensions(clusters, participant).suspend(scope, claim, branches);
-    }
-
-    private void initiate(BranchScope scope, Suspensions.@Nullable Claim claim) {
-        scope.branches().requireDecision();
-        scope.setSaga(new EnlistingSaga(scope, coordinators(scope), participant, claim));
-    }
-
     private SagaClient coordinators(BranchScope scope) {
-        return clusters.get(scope.cluster()).client().sagas();
+        return new SagaClient(clusters.get(scope.cluster()).client());
     }
 }

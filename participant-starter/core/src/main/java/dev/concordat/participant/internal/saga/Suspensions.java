@@ -4,11 +4,9 @@ import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.SagaNotSuspendedException;
 import dev.concordat.participant.SagaNotSuspendedException.State;
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.participant.internal.client.SagaClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.SagaContext.EarlierBranches;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchId;
@@ -56,6 +54,14 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
             EarlierBranches earlier,
             @Nullable ResumeRequest turn) {}
 
+    /**
+     * The branches of a resumed saga's earlier requests.
+     *
+     * @param listed the ids of those that a commit includes
+     * @param hasLeftOut whether failed calls have left others
+     */
+    record EarlierBranches(List<String> listed, boolean hasLeftOut) {}
+
     private record Found(Cluster cluster, JsonValue view) {}
 
     /** Ends the turn in the way in which it was claimed. {@code claim} is null in the request that began the saga. */
@@ -65,8 +71,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         if (claim != null && turn == null) {
             return markers(cluster, scope.transaction()).suspend(branches);
         }
-        SagaClient.Reply reply = cluster.client()
-                .sagas()
+        SagaClient.Reply reply = new SagaClient(cluster.client())
                 .suspend(
                         scope.transaction(),
                         turn == null
@@ -120,7 +125,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     }
 
     private Optional<Claim> tryClaim(TransactionId id, Found found, Duration timeout) {
-        SagaClient coordinators = found.cluster().client().sagas();
+        SagaClient coordinators = new SagaClient(found.cluster().client());
         SagaClient.Reply latest = coordinators.findTurn(id);
         if (latest.isUnsupported()) {
             return tryMarker(id, found, timeout);
@@ -168,7 +173,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
 
     /** A resume of turn 0 never starts a turn, but like any resume it aborts a saga whose request has exceeded its timeout. */
     private void abortIfTimedOut(TransactionId id, Found found) {
-        SagaClient.Reply reply = found.cluster().client().sagas().resume(id, request(0, Duration.ZERO));
+        SagaClient.Reply reply = new SagaClient(found.cluster().client()).resume(id, request(0, Duration.ZERO));
         Optional<String> reason = reply.isUnsupported()
                 ? markers(found.cluster(), id).abortIfTimedOut(found.view())
                 : reasonOf(reply.body());
@@ -209,7 +214,7 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
     private Found findActive(TransactionId id) {
         String failure = null;
         for (Cluster cluster : searchOrder(id)) {
-            SagaClient.Reply reply = cluster.client().sagas().find(id);
+            SagaClient.Reply reply = new SagaClient(cluster.client()).find(id);
             if (reply.isOk() && reply.body().path("saga").asBoolean(false)) {
                 requireActive(id, reply.body());
                 return new Found(cluster, reply.body());

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.snapshot;
 
 import dev.concordat.participant.SnapshotUnavailableException;
-import dev.concordat.participant.internal.client.CutClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.protocol.CutRequest;
@@ -76,12 +75,12 @@ public record Cuts(Clusters clusters) {
         return clusters.all().stream()
                 .skip(1)
                 .sorted(Comparator.comparing(Cluster::id))
-                .map(cluster -> cluster.client().cuts())
+                .map(cluster -> new CutClient(cluster.client()))
                 .toList();
     }
 
     private CutClient defaultCluster() {
-        return clusters.defaultCluster().client().cuts();
+        return new CutClient(clusters.defaultCluster().client());
     }
 
     /** Releases a cut in the background. */

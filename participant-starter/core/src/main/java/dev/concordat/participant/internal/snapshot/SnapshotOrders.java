@@ -61,9 +61,7 @@ public final class SnapshotOrders implements AutoCloseable {
     /** The leader ignores the result of an unknown cut. Both sides load their classes now, instead of while writers are paused. */
     private void warmUpReports() {
         DatabaseSnapshot snapshot = new DatabaseSnapshot(self.participant(), WARM_UP, WARM_UP, null, null, null);
-        clusters.defaultCluster()
-                .client()
-                .cuts()
+        new CutClient(clusters.defaultCluster().client())
                 .report(new CutResult(WARM_UP, self.participant(), List.of(snapshot), List.of(), null));
     }
 
@@ -86,7 +84,7 @@ public final class SnapshotOrders implements AutoCloseable {
     public void execute(Cluster cluster, String action, CutOrder order) {
         if (action.equals(CutOrder.RELEASE)) {
             open.release(order);
-        } else if (!cluster.client().cuts().report(result(action, order))) {
+        } else if (!new CutClient(cluster.client()).report(result(action, order))) {
             open.end(order.id());
         }
     }

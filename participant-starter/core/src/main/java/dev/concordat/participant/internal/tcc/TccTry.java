@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.ScopeLocks;
 import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
 import dev.concordat.participant.internal.lock.LockGuards;
@@ -110,7 +112,7 @@ final class TccTry {
 
     private void guardIfLocked() {
         // The coordinators know a step, so they keep the locks for it without a guard.
-        if (!guarded && scope.locks().isAnyHeld() && scope.saga().isEmpty()) {
+        if (!guarded && ScopeLocks.isAnyHeld(scope) && SagaContext.of(scope).isEmpty()) {
             guards.enlist(enlistment.branch());
             guarded = true;
         }

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.participant.internal.saga.SagaClient;
 import dev.concordat.participant.internal.settings.CoordinatorBundle;
 import dev.concordat.protocol.internal.json.JsonValue;
 import dev.concordat.verification.support.TestCa;

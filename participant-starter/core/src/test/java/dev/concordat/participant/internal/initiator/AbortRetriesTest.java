@@ -36,7 +36,7 @@ class AbortRetriesTest {
     private final CoordinatorClient client = new CoordinatorClient(
             new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
     private final AbortRetries retries = new AbortRetries(client, 2);
-    private final Initiator initiator = new Initiator(
+    private final Initiator initiator = Initiators.of(
             client,
             new InitiatorSettings(
                     new ParticipantName("travel"),
@@ -59,7 +59,7 @@ class AbortRetriesTest {
     }
 
     private BranchScope prepared() {
-        BranchScope scope = initiator.begin(GlobalTransactionOptions.DEFAULTS);
+        BranchScope scope = Initiators.begin(initiator, GlobalTransactionOptions.DEFAULTS);
         scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
         return scope;
     }
@@ -88,7 +88,7 @@ class AbortRetriesTest {
                 request -> request.path().endsWith("/abort") ? accept(request) : StubCoordinator.proxying(request));
         BranchScope scope = prepared();
 
-        assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(UnknownOutcomeException.class);
+        assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(UnknownOutcomeException.class);
 
         awaitAbortOf(scope.transaction());
     }

@@ -43,11 +43,11 @@ class CompletionTest {
 
     CompletionTest() {
         log.start();
-        ((Logger) LoggerFactory.getLogger(Initiator.class)).addAppender(log);
+        ((Logger) LoggerFactory.getLogger(Initiator.class.getPackageName())).addAppender(log);
     }
 
     private Initiator initiator(Duration budget) {
-        Initiator fresh = new Initiator(
+        Initiator fresh = Initiators.of(
                 new CoordinatorClient(
                         new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
@@ -63,7 +63,7 @@ class CompletionTest {
 
     @AfterEach
     void stop() {
-        ((Logger) LoggerFactory.getLogger(Initiator.class)).detachAppender(log);
+        ((Logger) LoggerFactory.getLogger(Initiator.class.getPackageName())).detachAppender(log);
         // Otherwise aborts would be resent to a port that another test may get.
         coordinator.reset();
         created.forEach(Initiator::close);
@@ -106,10 +106,10 @@ class CompletionTest {
 
     @Test
     void locallyHeldBranchVotesAndIsCommittedWithItsVote() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
 
-        initiator.complete(scope);
+        initiator.complete(scope, null);
 
         assertThat(held.ends).containsExactly("voted");
         assertThat(requests()).containsExactly("commit");
@@ -120,10 +120,10 @@ class CompletionTest {
 
     @Test
     void refusalOfALocallyHeldBranchAbortsTheTransaction() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         new Held(scope, Vote.REFUSED, "a constraint failed");
 
-        assertThatThrownBy(() -> initiator.complete(scope))
+        assertThatThrownBy(() -> initiator.complete(scope, null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("a constraint failed");
         assertThat(requests()).doesNotContain("commit");
@@ -131,11 +131,11 @@ class CompletionTest {
 
     @Test
     void locallyHeldBranchRollsBackWithoutAVoteIfRollbackOnly() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
         scope.branches().setRollbackOnly("requested", "no room");
 
-        assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(held.ends).containsExactly("ABORTED");
         assertThat(requests()).doesNotContain("commit");
@@ -143,7 +143,7 @@ class CompletionTest {
 
     @Test
     void locallyHeldBranchRollsBackWhenTheWorkFails() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
 
         initiator.abortAfterFailure(scope, new IllegalStateException("failed"));
@@ -153,12 +153,12 @@ class CompletionTest {
 
     @Test
     void taskNotStartedByTheTimeoutPreventsTheCommit() {
-        BranchScope scope = initiator.begin(OPTIONS.withTimeout(Duration.ofMillis(50)));
+        BranchScope scope = Initiators.begin(initiator, OPTIONS.withTimeout(Duration.ofMillis(50)));
         BranchScope.Binding binding = scope.bind();
         ContextSnapshot.capture();
         binding.close();
 
-        assertThatThrownBy(() -> initiator.complete(scope))
+        assertThatThrownBy(() -> initiator.complete(scope, null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("unfinished-work");
     }
@@ -182,7 +182,7 @@ class CompletionTest {
     }
 
     private BranchScope prepared() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         scope.branches().local().recordVote(scope.branches().local().open(), Vote.PREPARED);
         return scope;
     }

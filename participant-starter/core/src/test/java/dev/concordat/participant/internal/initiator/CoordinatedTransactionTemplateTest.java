@@ -39,24 +39,25 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Tests the template for each propagation and each way that the work can end, against a scripted coordinator. */
+/** Tests the template without any feature, for each propagation and each way that the work can end, against a scripted coordinator. */
 class CoordinatedTransactionTemplateTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final PlatformTransactionManager manager = Mockito.mock();
-    private final GlobalTransactionTemplate template = new CoordinatedTransactionTemplate(
-            new CoordinatorClient(
-                    new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
-            new InitiatorSettings(
-                    new ParticipantName("travel"),
-                    Duration.ofMinutes(1),
-                    BUDGET,
-                    BUDGET,
-                    Duration.ZERO,
-                    PrepareMode.ON_RETURN),
-            () -> List.of(manager));
+    private final GlobalTransactionTemplate template = Initiators.template(
+            Initiators.of(
+                    new CoordinatorClient(new CoordinatorSettings(
+                            List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
+                    new InitiatorSettings(
+                            new ParticipantName("travel"),
+                            Duration.ofMinutes(1),
+                            BUDGET,
+                            BUDGET,
+                            Duration.ZERO,
+                            PrepareMode.ON_RETURN)),
+            List.of(manager));
 
     @AfterEach
     void stop() {

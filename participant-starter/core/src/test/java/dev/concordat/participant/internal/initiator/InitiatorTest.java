@@ -45,7 +45,7 @@ class InitiatorTest {
     }
 
     private Initiator initiator(Duration budget, Duration awaitCompletion, PrepareMode prepare) {
-        Initiator fresh = new Initiator(
+        Initiator fresh = Initiators.of(
                 new CoordinatorClient(
                         new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET)),
                 new InitiatorSettings(
@@ -81,23 +81,26 @@ class InitiatorTest {
 
     @Test
     void beginSendsNothingAndTakesTheTimeoutFromOptionsOrSettings() {
-        assertThat(initiator.begin(OPTIONS).timeLeft()).isBetween(Duration.ofSeconds(50), Duration.ofMinutes(1));
-        assertThat(initiator.begin(OPTIONS.withTimeout(Duration.ofSeconds(9))).timeLeft())
+        assertThat(Initiators.begin(initiator, OPTIONS).timeLeft())
+                .isBetween(Duration.ofSeconds(50), Duration.ofMinutes(1));
+        assertThat(Initiators.begin(initiator, OPTIONS.withTimeout(Duration.ofSeconds(9)))
+                        .timeLeft())
                 .isBetween(Duration.ofSeconds(1), Duration.ofSeconds(9));
-        assertThat(initiator.begin(OPTIONS).transaction())
-                .isNotEqualTo(initiator.begin(OPTIONS).transaction());
+        assertThat(Initiators.begin(initiator, OPTIONS).transaction())
+                .isNotEqualTo(Initiators.begin(initiator, OPTIONS).transaction());
         assertThat(coordinator.requests()).isEmpty();
     }
 
     @Test
     void prepareModeComesFromOptionsOrSettings() {
-        assertThat(initiator.begin(OPTIONS).prepareMode()).isEqualTo(PrepareMode.ON_REQUEST);
-        assertThat(initiator(BUDGET, PrepareMode.ON_RETURN).begin(OPTIONS).prepareMode())
+        assertThat(Initiators.begin(initiator, OPTIONS).prepareMode()).isEqualTo(PrepareMode.ON_REQUEST);
+        assertThat(Initiators.begin(initiator(BUDGET, PrepareMode.ON_RETURN), OPTIONS)
+                        .prepareMode())
                 .isEqualTo(PrepareMode.ON_RETURN);
-        assertThat(initiator.begin(OPTIONS.withPrepare(Prepare.ON_RETURN)).prepareMode())
+        assertThat(Initiators.begin(initiator, OPTIONS.withPrepare(Prepare.ON_RETURN))
+                        .prepareMode())
                 .isEqualTo(PrepareMode.ON_RETURN);
-        assertThat(initiator(BUDGET, PrepareMode.ON_RETURN)
-                        .begin(OPTIONS.withPrepare(Prepare.ON_REQUEST))
+        assertThat(Initiators.begin(initiator(BUDGET, PrepareMode.ON_RETURN), OPTIONS.withPrepare(Prepare.ON_REQUEST))
                         .prepareMode())
                 .isEqualTo(PrepareMode.ON_REQUEST);
     }
@@ -106,19 +109,20 @@ class InitiatorTest {
     void doesNotBeginInsideALocalTransaction() {
         TransactionSynchronizationManager.setActualTransactionActive(true);
 
-        assertThatThrownBy(() -> initiator.begin(OPTIONS)).isInstanceOf(IllegalTransactionStateException.class);
+        assertThatThrownBy(() -> Initiators.begin(initiator, OPTIONS))
+                .isInstanceOf(IllegalTransactionStateException.class);
     }
 
     @Test
     void emptyTransactionSendsNoRequest() {
-        initiator.complete(initiator.begin(OPTIONS));
+        initiator.complete(Initiators.begin(initiator, OPTIONS), null);
 
         assertThat(coordinator.requests()).isEmpty();
     }
 
     @Test
     void preparedBranchesAreCommittedByOneRequest() {
-        initiator.complete(prepared(initiator.begin(OPTIONS)));
+        initiator.complete(prepared(Initiators.begin(initiator, OPTIONS)), null);
 
         assertThat(requests()).containsExactly("commit");
     }
@@ -127,7 +131,7 @@ class InitiatorTest {
     void completedCommitNeedsNoSecondRequest() {
         Initiator longTimeout = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
 
-        longTimeout.complete(prepared(longTimeout.begin(OPTIONS)));
+        longTimeout.complete(prepared(Initiators.begin(longTimeout, OPTIONS)), null);
 
         assertThat(requests()).containsExactly("commit");
     }
@@ -143,7 +147,7 @@ class InitiatorTest {
                 ? StubCoordinator.refusing(request)
                 : new Response(200, "{\"status\":\"committing\",\"decision\":\"commit\"}"));
 
-        longTimeout.complete(prepared(longTimeout.begin(OPTIONS)));
+        longTimeout.complete(prepared(Initiators.begin(longTimeout, OPTIONS)), null);
 
         assertThat(coordinator.decisions().get(0).body()).contains("\"await\":\"decision\"");
         assertThat(coordinator.decisions().get(1).body())
@@ -156,7 +160,7 @@ class InitiatorTest {
         coordinator.respondWith(request ->
                 new Response(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"vote-refused\"}"));
 
-        assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
+        assertThatThrownBy(() -> initiator.complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("vote-refused");
         assertThat(requests()).containsExactly("commit");
@@ -166,7 +170,7 @@ class InitiatorTest {
     void inconclusiveResponseLeavesTheOutcomeUnknown() {
         coordinator.respondWith(request -> new Response(200, "{}"));
 
-        assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
+        assertThatThrownBy(() -> initiator.complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
                 .isInstanceOf(UnknownOutcomeException.class);
         assertThat(requests()).containsExactly("commit");
     }
@@ -183,7 +187,7 @@ class InitiatorTest {
                 ? new StubCoordinator.Response(status, "{\"type\":\"urn:concordat:problem:" + problem + "\"}")
                 : StubCoordinator.committing(request));
 
-        assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
+        assertThatThrownBy(() -> initiator.complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
                 .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
                         .isEqualTo(reason));
     }
@@ -192,7 +196,8 @@ class InitiatorTest {
     void aCommitThatWasRefusedEverywhereIsAborted() {
         coordinator.respondWith(StubCoordinator::refusing);
 
-        assertThatThrownBy(() -> initiator(SHORT, PrepareMode.ON_RETURN).complete(prepared(initiator.begin(OPTIONS))))
+        assertThatThrownBy(() -> initiator(SHORT, PrepareMode.ON_RETURN)
+                        .complete(prepared(Initiators.begin(initiator, OPTIONS)), null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("coordinator-unavailable");
         assertThat(requests()).contains("commit").endsWith("abort");
@@ -206,9 +211,9 @@ class InitiatorTest {
         coordinator.respondWith(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.overloaded(10)
                 : StubCoordinator.committing(request));
-        BranchScope scope = prepared(initiator.begin(OPTIONS.withTimeout(Duration.ofMillis(1_200))));
+        BranchScope scope = prepared(Initiators.begin(initiator, OPTIONS.withTimeout(Duration.ofMillis(1_200))));
 
-        assertThatThrownBy(() -> initiator.complete(scope))
+        assertThatThrownBy(() -> initiator.complete(scope, null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("coordinator-unavailable")
                 .hasMessageContaining("503");
@@ -217,9 +222,9 @@ class InitiatorTest {
 
     @Test
     void timedOutTransactionIsNotCommitted() {
-        BranchScope scope = prepared(initiator.begin(OPTIONS.withTimeout(Duration.ofNanos(1))));
+        BranchScope scope = prepared(Initiators.begin(initiator, OPTIONS.withTimeout(Duration.ofNanos(1))));
 
-        assertThatThrownBy(() -> initiator.complete(scope))
+        assertThatThrownBy(() -> initiator.complete(scope, null))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
                 .hasMessageContaining("deadline-passed");
         assertThat(requests()).containsExactly("abort");
@@ -227,14 +232,14 @@ class InitiatorTest {
 
     @Test
     void abortsTheBranchesOfFailedCallsAndCompletes() {
-        BranchScope scope = initiator.begin(OPTIONS);
+        BranchScope scope = Initiators.begin(initiator, OPTIONS);
         scope.branches()
                 .calls()
                 .recordErrorResponse(
                         scope.branches().calls().open(),
                         BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
 
-        initiator.complete(scope);
+        initiator.complete(scope, null);
 
         assertThat(requests()).containsExactly("abort");
         assertThat(coordinator.decisions().get(0).body())
@@ -246,7 +251,7 @@ class InitiatorTest {
     void failedWorkIsAbortedAndOnlyItsFailureIsThrown() {
         IllegalStateException failure = new IllegalStateException("f\u00e4iled");
 
-        initiator.abortAfterFailure(prepared(initiator.begin(OPTIONS)), failure);
+        initiator.abortAfterFailure(prepared(Initiators.begin(initiator, OPTIONS)), failure);
 
         assertThat(requests()).containsExactly("abort");
         assertThat(coordinator.decisions().get(0).body())
@@ -256,7 +261,7 @@ class InitiatorTest {
 
     @Test
     void failureBeforeAnyPrepareSendsNoRequest() {
-        initiator.abortAfterFailure(initiator.begin(OPTIONS), new IllegalStateException("failed"));
+        initiator.abortAfterFailure(Initiators.begin(initiator, OPTIONS), new IllegalStateException("failed"));
 
         assertThat(coordinator.requests()).isEmpty();
     }
@@ -266,17 +271,17 @@ class InitiatorTest {
         coordinator.respondWith(request -> new Response(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
         IllegalStateException failure = new IllegalStateException("failed");
 
-        initiator.abortAfterFailure(prepared(initiator.begin(OPTIONS)), failure);
+        initiator.abortAfterFailure(prepared(Initiators.begin(initiator, OPTIONS)), failure);
 
         assertThat(failure.getSuppressed()).singleElement().isInstanceOf(UnknownOutcomeException.class);
     }
 
     @Test
     void abortReasonStaysWithinTheProtocolLimits() {
-        BranchScope scope = prepared(initiator.begin(OPTIONS));
+        BranchScope scope = prepared(Initiators.begin(initiator, OPTIONS));
         scope.branches().setRollbackOnly("why", "\u00e4\n" + "x".repeat(1_000));
 
-        assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThatThrownBy(() -> initiator.complete(scope, null)).isInstanceOf(GlobalTransactionAbortedException.class);
 
         assertThat(coordinator.decisions().get(0).body()).contains("\"why: ??" + "x".repeat(493) + "\"");
     }

@@ -12,8 +12,14 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.context.SagaContext;
+import dev.concordat.participant.internal.context.ScopeLocks;
 import dev.concordat.participant.internal.context.TransactionLocks;
-import dev.concordat.participant.matrix.Steps;
+import dev.concordat.participant.internal.feature.CallPlan;
+import dev.concordat.participant.internal.feature.TransactionFeature;
+import dev.concordat.participant.internal.lock.LockFeature;
+import dev.concordat.participant.internal.onephase.OnePhaseCommits;
+import dev.concordat.participant.internal.saga.Sagas;
+import dev.concordat.participant.internal.snapshot.SnapshotReader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.SnapshotHeader;
@@ -48,23 +54,27 @@ class OptionCombinationsTest {
         throw new UnsupportedOperationException("calls the coordinators");
     });
     private final TransactionLocks locks = (scope, names, maxWait) -> events.add("locks");
-    private final GlobalTransactionTemplate template = new CoordinatedTransactionTemplate(
-                    clusters,
-                    new InitiatorSettings(SHOP, MINUTE, MINUTE, MINUTE, MINUTE, PrepareMode.ON_RETURN),
-                    List::of,
-                    new IncompleteCommits(),
-                    () -> OwnBranches.NONE)
-            .withLocks(locks)
-            .withOnePhase(new OnePhaseCommits(new OnePhaseCommit.Timeouts(MINUTE, null), (branch, committed) -> {}))
-            .withKeys(new KeyedTransactions() {
-                @Override
-                public <T extends @Nullable Object, E extends Throwable> T execute(
-                        GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback, Steps<T, E> steps)
-                        throws E {
-                    events.add("claims the key");
-                    return steps.run(steps.begin(), callback);
-                }
-            });
+    private final TransactionFeature keys = new TransactionFeature() {
+        @Override
+        public boolean appliesTo(GlobalTransactionOptions options, CallPlan plan) {
+            return options.idempotencyKey() != null;
+        }
+
+        @Override
+        public <T extends @Nullable Object, E extends Throwable> T begin(
+                GlobalTransactionOptions options, GlobalTransactionCallback<T, E> work, Next next) throws E {
+            events.add("claims the key");
+            return next.proceed(next.scope(), work);
+        }
+    };
+    private final GlobalTransactionTemplate template = Initiators.template(
+            Initiators.of(clusters, new InitiatorSettings(SHOP, MINUTE, MINUTE, MINUTE, MINUTE, PrepareMode.ON_RETURN)),
+            List.of(),
+            new SnapshotReader(clusters, MINUTE, () -> null),
+            keys,
+            new Sagas(clusters, SHOP, locks),
+            new LockFeature(locks),
+            new OnePhaseCommits(new OnePhaseCommit.Timeouts(MINUTE, null), (branch, committed) -> {}));
 
     @Test
     void everyCombinationBehavesAsRecorded() {
@@ -112,9 +122,9 @@ class OptionCombinationsTest {
             default -> {
                 BranchScope scope =
                         new BranchScope(ID, BranchRegistry.ofInitiator(SHOP, false), MINUTE, System::nanoTime);
-                scope.locks().setProvider(locks);
+                scope.extend(new ScopeLocks(scope, locks, false));
                 if (state.equals("saga")) {
-                    scope.setSaga(Mockito.mock(SagaContext.class, Mockito.RETURNS_MOCKS));
+                    scope.extend(Mockito.mock(SagaContext.class, Mockito.RETURNS_MOCKS));
                 }
                 yield scope;
             }
@@ -141,7 +151,8 @@ class OptionCombinationsTest {
     }
 
     private static String describe(BranchScope begun) {
-        return "begins " + begun.prepareMode() + (begun.onePhase().isPresent() ? " and may commit in one phase" : "");
+        return "begins " + begun.prepareMode()
+                + (OnePhaseCommit.of(begun).isPresent() ? " and may commit in one phase" : "");
     }
 
     private static String purpose(Throwable call) {

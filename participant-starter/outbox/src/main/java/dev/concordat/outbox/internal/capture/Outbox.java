@@ -106,7 +106,7 @@ public final class Outbox {
         String id = scope.transaction() + ":"
                 + scope.branches()
                         .ownBranch()
-                        .or(() -> scope.saga().flatMap(SagaContext::resumptionPrefix))
+                        .or(() -> SagaContext.of(scope).flatMap(SagaContext::resumptionPrefix))
                         .map(BranchId::value)
                         .orElse("0")
                 + ":"

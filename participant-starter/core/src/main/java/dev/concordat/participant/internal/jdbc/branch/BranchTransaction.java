@@ -1,10 +1,9 @@
 package dev.concordat.participant.internal.jdbc.branch;
 
-import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
-import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -93,14 +92,9 @@ public final class BranchTransaction {
         }
     }
 
-    /** Makes {@link #vote} prepare only once the saga's cancels are certain to wait for this branch, even after a crash. */
-    void requireGuard(SagaContext saga) {
-        beforePrepare = () -> {
-            saga.guard(key().branch());
-            registry.globalAbortCause().ifPresent(cause -> {
-                throw new BranchRefusedException(key().transaction(), cause.detail(), null);
-            });
-        };
+    /** Makes {@link #vote} notify the scope's features before it prepares. */
+    void notifyBeforePrepare(BranchScope scope) {
+        beforePrepare = () -> scope.extensions().forEach(extension -> extension.beforePrepare(key().branch()));
     }
 
     /** Lets {@link #vote} commit in one phase if this is the only branch. No work may follow in the global transaction. */

@@ -56,9 +56,9 @@ public final class EarlyPrepareBranch extends LocalBranch {
 
     @Override
     public void commit() throws SQLException {
-        Optional<OnePhaseCommit> onePhase = scope().onePhase().filter(state -> state.isLastWork(scope()));
+        Optional<OnePhaseCommit> onePhase = OnePhaseCommit.of(scope()).filter(state -> state.isLastWork(scope()));
         onePhase.ifPresent(transaction()::allowOnePhase);
-        scope().saga().ifPresent(transaction()::requireGuard);
+        transaction().notifyBeforePrepare(scope());
         boolean query = scope().branches().local().countsQueries()
                 && transaction().openBranch().isPreparedAfterOnlyReading(connection);
         BranchPreparer.Result result = transaction().vote(connection, scope().timeLeft());

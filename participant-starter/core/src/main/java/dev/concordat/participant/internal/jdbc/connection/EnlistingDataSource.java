@@ -86,7 +86,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         }
         // The commit of a connection that is acquired during a flush would be mistaken for the method's own.
         BranchScope.current()
-                .filter(scope -> scope.onePhase()
+                .filter(scope -> OnePhaseCommit.of(scope)
                         .filter(OnePhaseCommit::isCompletingLastTransaction)
                         .isPresent())
                 .ifPresent(scope -> scope.branches().requireTwoPhaseCommit());

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 import dev.concordat.participant.internal.branch.Conversation.Call;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.spi.VoteOutcome;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class CallEnlistment implements HeldEnlistment {
     @Override
     public VoteResult vote() {
         held.leave(this, Outcome.KEPT);
-        scope.onePhase().ifPresent(state -> held.transaction().allowOnePhase(state));
+        OnePhaseCommit.of(scope).ifPresent(state -> held.transaction().allowOnePhase(state));
         VoteOutcome result = held.vote();
         return new VoteResult(held.key().branch(), result.vote(), result.detail());
     }

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
+import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.jdbc.branch.LocalBranch;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
@@ -192,7 +193,7 @@ public final class HeldWork extends LocalBranch {
             scope().branches().local().recordQuery();
         }
         held.deferCallbacks(this);
-        scope().saga().ifPresent(saga -> saga.guard(key().branch()));
+        SagaContext.of(scope()).ifPresent(saga -> saga.guard(key().branch()));
     }
 
     private boolean hasOnlyRead() {

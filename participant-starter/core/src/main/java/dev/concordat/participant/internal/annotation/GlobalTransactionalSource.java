@@ -1,0 +1,109 @@
+package dev.concordat.participant.internal.annotation;
+
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactional;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the {@code @GlobalTransactional} options of a method. The search order is that of {@code @Transactional}: the
+ * class's method, the class, the interface's method, the interface. Meta-annotations are included. Thread-safe.
+ */
+final class GlobalTransactionalSource {
+
+    private final ConcurrentMap<MethodClassKey, Optional<Attributes>> cache = new ConcurrentHashMap<>();
+
+    /** The attributes of an annotation. Lock names depend on the arguments, so the options have none. */
+    record Attributes(
+            GlobalTransactionOptions options,
+            LockExpressions locks,
+            @Nullable KeyExpression key,
+            @Nullable ResumeExpression resume) {
+
+        GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
+            GlobalTransactionOptions keyed = key == null ? options : key.apply(options, target, arguments);
+            if (resume != null) {
+                keyed = keyed.withResume(resume.evaluate(target, arguments));
+            }
+            return locks.expressions().isEmpty()
+                    ? keyed
+                    : keyed.withLocks(locks.evaluate(target, arguments).toArray(String[]::new));
+        }
+    }
+
+    /** Returns the options of a method when it is called on an object of this class; empty if it is not annotated. */
+    Optional<GlobalTransactionOptions> find(Method method, Class<?> type) {
+        return attributes(method, type).map(Attributes::options);
+    }
+
+    Optional<Attributes> attributes(Method method, Class<?> type) {
+        return method.getDeclaringClass() == Object.class
+                ? Optional.empty()
+                : cache.computeIfAbsent(new MethodClassKey(method, type), key -> read(method, type));
+    }
+
+    boolean hasIdempotencyKeys() {
+        return cache.values().stream().flatMap(Optional::stream).anyMatch(found -> found.key() != null);
+    }
+
+    private static Optional<Attributes> read(Method called, Class<?> type) {
+        Method method = AopUtils.getMostSpecificMethod(called, type);
+        GlobalTransactional found = findAnnotation(method);
+        if (found == null && ClassUtils.isUserLevelMethod(called)) {
+            found = findAnnotation(type);
+        }
+        if (found == null && !method.equals(called)) {
+            found = findAnnotation(called);
+            if (found == null && ClassUtils.isUserLevelMethod(called)) {
+                found = findAnnotation(called.getDeclaringClass());
+            }
+        }
+        return Optional.ofNullable(found)
+                .map(annotation -> new Attributes(
+                        options(annotation, method, type),
+                        LockExpressions.parse(method, annotation.locks()),
+                        KeyExpression.parse(annotation, method, type),
+                        ResumeExpression.parse(method, annotation.resume())));
+    }
+
+    private static @Nullable GlobalTransactional findAnnotation(AnnotatedElement element) {
+        return AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
+    }
+
+    private static GlobalTransactionOptions options(GlobalTransactional annotation, Method method, Class<?> type) {
+        String name = annotation.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : annotation.name();
+        GlobalTransactionOptions options = new GlobalTransactionOptions(
+                name,
+                duration(annotation.timeout()),
+                annotation.propagation(),
+                List.of(annotation.rollbackFor()),
+                List.of(annotation.noRollbackFor()),
+                annotation.tolerateLostCalls(),
+                annotation.prepare(),
+                List.of(),
+                duration(annotation.lockWait()));
+        Duration awaitCompletion = duration(annotation.awaitCompletion());
+        if (awaitCompletion != null) {
+            options = options.withAwaitCompletion(awaitCompletion);
+        }
+        if (annotation.saga()) {
+            options = options.withSaga();
+        }
+        return annotation.snapshot().length == 0 ? options : options.withSnapshot(annotation.snapshot());
+    }
+
+    private static @Nullable Duration duration(String attribute) {
+        return attribute.isEmpty() ? null : DurationStyle.detectAndParse(attribute);
+    }
+}
