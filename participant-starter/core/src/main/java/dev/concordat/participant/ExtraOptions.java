@@ -6,12 +6,12 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The options that are not components of {@link GlobalTransactionOptions}. Another component would break the record
- * patterns of applications, and a record has no other fields. They are therefore attached to one of its lists, whose
- * accessor returns a plain copy.
+ * patterns of applications, and a record has no other fields. They are therefore attached to one of its lists.
  */
 record ExtraOptions(
         @Nullable Duration awaitCompletion,
@@ -44,12 +44,67 @@ record ExtraOptions(
         return list instanceof Carrier<?> carrier ? carrier.options : DEFAULTS;
     }
 
+    /**
+     * Returns the options for a record with these components. A copy keeps them. Another operation that only reuses lists
+     * must not get them, because a foreign key would skip its work.
+     *
+     * @throws IllegalArgumentException if the call could be either
+     */
+    static ExtraOptions forConstructor(
+            @Nullable String name, List<?> rollbackFor, List<?> noRollbackFor, List<?> locks) {
+        List<?> rules = rollbackFor instanceof Exposed ? rollbackFor : noRollbackFor;
+        if (locks instanceof Exposed<?> source && (rules instanceof Exposed || Objects.equals(source.name, name))) {
+            return source.options;
+        }
+        if (rules instanceof Exposed<?> source && Objects.equals(source.name, name)) {
+            throw new IllegalArgumentException("This copy of GlobalTransactionOptions would lose " + source.options
+                    + ". Use the with methods, or pass the original's locks() to the constructor with nine parameters."
+                    + " To reuse only the rollback rules, pass List.copyOf(...) of them");
+        }
+        return of(noRollbackFor);
+    }
+
+    /** Returns an accessor's value: an ordinary list, by which the constructor can find these options again. */
+    <E> List<E> expose(List<E> list, @Nullable String name) {
+        return equals(DEFAULTS) ? List.copyOf(list) : new Exposed<>(list, this, name);
+    }
+
+    /** Omits the key and its arguments, which may be confidential. */
+    @Override
+    public String toString() {
+        return "awaitCompletion=" + awaitCompletion + ", snapshot=" + snapshot + ", idempotencyKey="
+                + (idempotencyKey == null ? null : "(set)") + ", saga=" + saga + ", resume=" + resume;
+    }
+
     /** Returns an immutable copy of the list that carries these options. */
     <E> List<E> attachTo(List<E> list) {
         return new Carrier<>(List.copyOf(list), this);
     }
 
-    /** Includes the options in its equality, and so in that of the enclosing record. */
+    private static final class Exposed<E> extends AbstractList<E> {
+
+        private final List<E> elements;
+        private final ExtraOptions options;
+        private final @Nullable String name;
+
+        Exposed(List<E> elements, ExtraOptions options, @Nullable String name) {
+            this.elements = elements;
+            this.options = options;
+            this.name = name;
+        }
+
+        @Override
+        public E get(int index) {
+            return elements.get(index);
+        }
+
+        @Override
+        public int size() {
+            return elements.size();
+        }
+    }
+
+    /** Includes the options in its equality and text, and so in those of the enclosing record. */
     private static final class Carrier<E> extends AbstractList<E> {
 
         private final List<E> elements;
@@ -78,6 +133,11 @@ record ExtraOptions(
         @Override
         public int hashCode() {
             return elements.hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return options.equals(DEFAULTS) ? elements.toString() : elements + ", " + options;
         }
     }
 }

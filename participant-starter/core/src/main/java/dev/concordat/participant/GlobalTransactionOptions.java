@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
- * options with the {@code with} methods: a constructor leaves those that are not record components at their defaults.
+ * options with the {@code with} methods. To change another component, pass the accessors' values, including {@link #locks()},
+ * to the canonical constructor: it then also copies the options that are not components, such as the idempotency key.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}
@@ -65,18 +66,31 @@ public record GlobalTransactionOptions(
         if (lockWait != null && lockWait.isNegative()) {
             throw new IllegalArgumentException("the wait for locks must not be negative");
         }
+        ExtraOptions extra = ExtraOptions.forConstructor(name, rollbackFor, noRollbackFor, locks);
         locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
         }
         rollbackFor = List.copyOf(rollbackFor);
-        noRollbackFor = ExtraOptions.of(noRollbackFor).attachTo(noRollbackFor);
+        noRollbackFor = extra.attachTo(noRollbackFor);
     }
 
     /** Returns the exceptions that do not abort. */
     @Override
     public List<Class<? extends Throwable>> noRollbackFor() {
-        return List.copyOf(noRollbackFor);
+        return ExtraOptions.of(noRollbackFor).expose(noRollbackFor, name);
+    }
+
+    /** Returns the exceptions that abort, in addition to {@link RuntimeException} and {@link Error}. */
+    @Override
+    public List<Class<? extends Throwable>> rollbackFor() {
+        return ExtraOptions.of(noRollbackFor).expose(rollbackFor, name);
+    }
+
+    /** Returns the names of the locks to acquire before the work runs. */
+    @Override
+    public List<String> locks() {
+        return ExtraOptions.of(noRollbackFor).expose(locks, name);
     }
 
     /** Returns the longest wait until all databases show the commit, or null for {@code concordat.await-completion}. */

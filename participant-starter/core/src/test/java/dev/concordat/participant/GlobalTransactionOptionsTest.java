@@ -1,12 +1,14 @@
 package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class GlobalTransactionOptionsTest {
@@ -77,11 +79,45 @@ class GlobalTransactionOptionsTest {
     }
 
     @Test
-    void reusedRulesDoNotCarryAnIdempotencyKey() {
+    void anotherOperationThatReusesRulesGetsNoIdempotencyKey() {
+        GlobalTransactionOptions keyed =
+                GlobalTransactionOptions.DEFAULTS.withName("pay").withIdempotencyKey("key");
+
+        assertThat(rules(keyed.rollbackFor(), keyed.noRollbackFor())).isEqualTo(GlobalTransactionOptions.DEFAULTS);
+    }
+
+    @Test
+    void canonicalConstructorCopiesEveryOption() {
+        GlobalTransactionOptions original = GlobalTransactionOptions.DEFAULTS
+                .withIdempotencyKey("secret", 1)
+                .withSaga()
+                .withAwaitCompletion(Duration.ZERO);
+
+        assertThat(copy(original, null, original.rollbackFor())).isEqualTo(original);
+        assertThat(copy(original, "renamed", List.of())).isEqualTo(original.withName("renamed"));
+        assertThat(original.locks()).isEqualTo(List.of());
+        assertThat(original.toString()).contains("saga=true").doesNotContain("secret");
+    }
+
+    @Test
+    void copyThatWouldLoseAnOptionFails() {
         GlobalTransactionOptions keyed = GlobalTransactionOptions.DEFAULTS.withIdempotencyKey("key");
 
-        assertThat(rules(keyed.rollbackFor(), keyed.noRollbackFor()))
-                .isEqualTo(GlobalTransactionOptions.DEFAULTS)
-                .isNotEqualTo(keyed);
+        assertThatThrownBy(() -> rules(keyed.rollbackFor(), List.of())).hasMessageContaining("idempotencyKey=(set)");
+        assertThatThrownBy(() -> rules(List.of(), keyed.noRollbackFor())).hasMessageContaining("Use the with methods");
+    }
+
+    private static GlobalTransactionOptions copy(
+            GlobalTransactionOptions from, @Nullable String name, List<Class<? extends Throwable>> rollbackFor) {
+        return new GlobalTransactionOptions(
+                name,
+                from.timeout(),
+                from.propagation(),
+                rollbackFor,
+                from.noRollbackFor(),
+                from.tolerateLostCalls(),
+                from.prepare(),
+                from.locks(),
+                from.lockWait());
     }
 }
