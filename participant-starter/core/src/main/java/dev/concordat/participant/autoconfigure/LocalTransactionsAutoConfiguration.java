@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.IndependentSessionListener;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.jdbc.connection.SharedJpaConnections;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceFinder;
@@ -90,7 +91,8 @@ class LocalTransactionsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPlacement concordatAnnotationPlacement(ConfigurableListableBeanFactory beans) {
-        return new AnnotationPlacement(beans);
+    static AnnotationPlacement concordatAnnotationPlacement(
+            ConfigurableListableBeanFactory beans, Environment environment) {
+        return new AnnotationPlacement(beans, StrictMode.of(environment));
     }
 }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.annotation;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.ToleratesRollback;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.tcc.TccBranch;
 import java.lang.annotation.Annotation;
@@ -23,8 +24,9 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Stops the start if one of the starter's annotations is on a method whose calls no proxy intercepts. */
-public record AnnotationPlacement(ConfigurableListableBeanFactory beans) implements SmartInitializingSingleton {
+/** Checks the annotations of all beans, lazy ones too. One on a method whose calls no proxy intercepts stops the start. */
+public record AnnotationPlacement(ConfigurableListableBeanFactory beans, StrictMode mode)
+        implements SmartInitializingSingleton {
 
     private static final List<Class<? extends Annotation>> ANNOTATIONS =
             List.of(GlobalTransactional.class, ToleratesRollback.class, TccBranch.class);
@@ -34,6 +36,7 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans) impleme
 
     @Override
     public void afterSingletonsInstantiated() {
+        AnnotationConflicts conflicts = new AnnotationConflicts(mode);
         for (String name : beans.getBeanDefinitionNames()) {
             if (beans.getBeanDefinition(name).isAbstract()) {
                 continue;
@@ -44,8 +47,12 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans) impleme
             if (type != null
                     && !type.getName().startsWith("org.springframework.")
                     && AnnotationUtils.isCandidateClass(type, ANNOTATIONS)) {
-                methodsOf(ClassUtils.getUserClass(type))
-                        .forEach(method -> check(method, bean, singleton != null && type.isInterface()));
+                Class<?> userClass = ClassUtils.getUserClass(type);
+                conflicts.check(userClass, userClass.getName());
+                for (Method method : methodsOf(userClass)) {
+                    check(method, bean, singleton != null && type.isInterface());
+                    conflicts.check(method, ClassUtils.getQualifiedMethodName(method));
+                }
             }
         }
     }

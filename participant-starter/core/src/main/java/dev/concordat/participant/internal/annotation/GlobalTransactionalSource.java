@@ -71,7 +71,7 @@ final class GlobalTransactionalSource {
         }
         return Optional.ofNullable(found)
                 .map(annotation -> new Attributes(
-                        options(annotation, method, type),
+                        options(annotation, type.getSimpleName() + "." + method.getName()),
                         LockExpressions.parse(method, annotation.locks()),
                         KeyExpression.parse(annotation, method, type),
                         ResumeExpression.parse(method, annotation.resume())));
@@ -81,8 +81,9 @@ final class GlobalTransactionalSource {
         return AnnotatedElementUtils.findMergedAnnotation(element, GlobalTransactional.class);
     }
 
-    private static GlobalTransactionOptions options(GlobalTransactional annotation, Method method, Class<?> type) {
-        String name = annotation.name().isEmpty() ? type.getSimpleName() + "." + method.getName() : annotation.name();
+    /** Returns the options that do not depend on the arguments of a call. */
+    static GlobalTransactionOptions options(GlobalTransactional annotation, String defaultName) {
+        String name = annotation.name().isEmpty() ? defaultName : annotation.name();
         GlobalTransactionOptions options = new GlobalTransactionOptions(
                 name,
                 duration(annotation.timeout()),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.ToleratesRollback;
+import dev.concordat.participant.internal.guard.StrictMode;
 import dev.concordat.participant.tcc.TccBranch;
 import jakarta.annotation.PostConstruct;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -25,7 +26,9 @@ class AnnotationPlacementTest {
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withInitializer(context -> ((GenericApplicationContext) context)
-                    .registerBean(AnnotationPlacement.class, () -> new AnnotationPlacement(context.getBeanFactory())));
+                    .registerBean(
+                            AnnotationPlacement.class,
+                            () -> new AnnotationPlacement(context.getBeanFactory(), StrictMode.OFF)));
 
     static class FinalMethod {
         @GlobalTransactional
