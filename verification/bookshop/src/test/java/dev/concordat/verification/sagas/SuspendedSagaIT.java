@@ -363,7 +363,8 @@ class SuspendedSagaIT {
 
             global.execute(resume(id), saga -> {
                 assertThatThrownBy(() -> post(resume, "late")).hasMessageContaining("500");
-                return agency.begin(trip, "b, suspend");
+                agency.begin(trip, "b");
+                return Objects.requireNonNull(saga).suspend();
             });
             post(resume, "c, suspend");
             agency.resume(trip, id, "d, suspend");

@@ -118,7 +118,7 @@ class GrpcCallsTest {
     @Test
     void aTransparentRetryDoesNotAbortAConversation() throws IOException {
         Channel refusingOnce = below(participant(), new ClientInterceptor() {
-            /** Reports the attempts as a channel does whose first stream is refused by GOAWAY. */
+            // Reports the attempts as a channel does whose first stream is refused by GOAWAY.
             @Override
             public <Q, R> ClientCall<Q, R> interceptCall(
                     MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
