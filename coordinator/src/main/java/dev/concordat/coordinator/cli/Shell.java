@@ -138,7 +138,7 @@ public final class Shell {
                 new ClusterCommand(),
                 new DoctorCommand(),
                 new BackupCommand(),
-                new SnapshotCommand(),
+                new CutCommand(),
                 new UnpackCommand())) {
             CommandLine sub = new CommandLine(command);
             sub.addMixin("common", commonOptions);

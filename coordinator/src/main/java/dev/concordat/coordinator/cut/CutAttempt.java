@@ -3,7 +3,7 @@ package dev.concordat.coordinator.cut;
 import java.util.List;
 
 /** The work that is done while the gate is closed. Not thread-safe. */
-sealed interface CutAttempt permits SnapshotAttempt, GateAttempt {
+sealed interface CutAttempt permits ExportAttempt, GateAttempt {
 
     /** Starts the work, after the drain. */
     void export();

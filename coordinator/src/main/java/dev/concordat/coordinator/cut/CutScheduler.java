@@ -66,7 +66,7 @@ final class CutScheduler {
     /** Returns whether the result's snapshots are needed. */
     private boolean accept(CutResult result, long now) {
         Running current = running;
-        if (current == null || !(current.attempt() instanceof SnapshotAttempt attempt) || !attempt.expects(result)) {
+        if (current == null || !(current.attempt() instanceof ExportAttempt attempt) || !attempt.expects(result)) {
             return openCuts.contains(result.id());
         }
         CutFailure failure = attempt.add(result);
@@ -172,7 +172,7 @@ final class CutScheduler {
                 List<CutWaiter> readers = new ArrayList<>(List.of(first));
                 readers.addAll(
                         take(waiter -> waiter.call() instanceof CutCall.Take other && request.canShareWith(other)));
-                yield new SnapshotAttempt(request, readers, scope, environment, openCuts);
+                yield new ExportAttempt(request, readers, scope, environment, openCuts);
             }
         };
     }

@@ -1,7 +1,7 @@
 package dev.concordat.participant;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.PersistenceContexts;
@@ -81,19 +81,19 @@ public final class GlobalTransactionContext {
 
     /** Returns a task that runs in the current global transaction on any thread. Run it exactly once. */
     public static Runnable wrap(Runnable work) {
-        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
+        return CapturedContext.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
                 .wrap(work));
     }
 
     /** Wraps a callable like {@link #wrap(Runnable)}. */
     public static <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
-        return ContextSnapshot.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
+        return CapturedContext.capture().map(snapshot -> snapshot.wrap(work)).orElseGet(() -> Handover.capture()
                 .wrap(work));
     }
 
     /** Wraps a supplier like {@link #wrap(Runnable)}, for example for {@code CompletableFuture.supplyAsync}. */
     public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
-        Optional<ContextSnapshot> captured = ContextSnapshot.capture();
+        Optional<CapturedContext> captured = CapturedContext.capture();
         Supplier<BranchScope.Binding> context =
                 captured.isPresent() ? captured.get()::begin : Handover.capture()::begin;
         return () -> {

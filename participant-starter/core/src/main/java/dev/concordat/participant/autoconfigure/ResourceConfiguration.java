@@ -9,7 +9,7 @@ import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.resource.BranchResourceAdapter;
 import dev.concordat.participant.internal.resource.BranchResourceView;
@@ -79,7 +79,7 @@ class ResourceConfiguration {
         ResourceRouter router = new ResourceRouter(
                 resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
         // A saga guards the prepared branches of any service, also of one without TCC methods.
-        resources.addStateless(new LockGuards(
+        resources.addStateless(new PlaceholderBranches(
                 branch -> clusters.getObject().ownerOf(branch).client(), router, identity.participant()));
         resources.addStateless(new HolderLinks(clusters::getObject));
         return router;

@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceVerifier;
 import dev.concordat.participant.internal.lifecycle.Identity;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.properties.FenceProperties;
 import dev.concordat.participant.internal.properties.PurgeProperties;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -106,8 +106,8 @@ class TccConfiguration {
                 .map(cluster -> cluster.client());
     }
 
-    private static LockGuards guards(ApplicationContext context) {
-        return new LockGuards(
+    private static PlaceholderBranches guards(ApplicationContext context) {
+        return new PlaceholderBranches(
                 branch -> coordinators(context, branch).orElseThrow(),
                 context.getBean(ResourceRouter.class),
                 context.getBean(Identity.class).participant());

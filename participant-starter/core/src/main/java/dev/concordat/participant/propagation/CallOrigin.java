@@ -2,7 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
@@ -22,7 +22,7 @@ final class CallOrigin {
     private final OutgoingCalls calls;
     private final BranchScope scope;
     private final boolean stray;
-    private volatile @Nullable ContextSnapshot task;
+    private volatile @Nullable CapturedContext task;
 
     private CallOrigin(OutgoingCalls calls, BranchScope scope, boolean stray) {
         this.calls = calls;
@@ -85,13 +85,13 @@ final class CallOrigin {
     /** Makes the decision wait for {@link #bind()} or {@link #release()} if the call has a branch. Call it on the original thread. */
     void track(URI address) {
         if (needsBranch(address)) {
-            task = ContextSnapshot.capture().orElse(null);
+            task = CapturedContext.capture().orElse(null);
         }
     }
 
     /** Stops waiting for a call that was never sent. */
     void release() {
-        ContextSnapshot tracked = task;
+        CapturedContext tracked = task;
         if (tracked != null) {
             tracked.drop();
         }
@@ -99,14 +99,14 @@ final class CallOrigin {
 
     /** Binds the context to this thread, unless the call has no branch and outlives the transaction. */
     BranchScope.Binding bind() {
-        ContextSnapshot tracked = task;
+        CapturedContext tracked = task;
         if (tracked != null) {
             return tracked.begin();
         }
         if (stray || isCurrent()) {
             return () -> {};
         }
-        return scope.branches().isSealed() ? BranchScope.bindNone() : ContextSnapshot.beginTaskIn(scope);
+        return scope.branches().isSealed() ? BranchScope.bindNone() : CapturedContext.beginTaskIn(scope);
     }
 
     void run(Runnable callback) {

@@ -1,7 +1,7 @@
 package dev.concordat.participant.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.Handover;
 import io.github.resilience4j.core.ContextPropagator;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class BranchScopePropagator implements ContextPropagator<BranchScop
 
         private Carried() {
             BranchScope scope = BranchScope.current().orElse(null);
-            this.context = scope == null ? Handover.capture()::begin : () -> ContextSnapshot.beginTaskIn(scope);
+            this.context = scope == null ? Handover.capture()::begin : () -> CapturedContext.beginTaskIn(scope);
         }
 
         private void begin() {

@@ -94,7 +94,7 @@ public final class BranchScope {
         this.timeout = timeLeft;
         this.prepareMode = prepareMode;
         this.tasks = new OpenTasks(registry, this::nanosToDeadline);
-        registry.setOpenListener(ContextSnapshot::markCurrentTaskParticipating);
+        registry.setOpenListener(CapturedContext::markCurrentTaskParticipating);
     }
 
     /**

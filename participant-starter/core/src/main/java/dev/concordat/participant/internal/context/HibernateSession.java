@@ -75,11 +75,11 @@ record HibernateSession(SessionImplementor session) {
     }
 
     /** Returns the property values of each loaded entity in the arguments that it manages. */
-    List<EntitySnapshot> snapshots(@Nullable Object[] arguments) {
+    List<EntityValues> snapshots(@Nullable Object[] arguments) {
         return objectsOf(arguments)
                 .flatMap(each -> Stream.ofNullable(
                                 session.getPersistenceContext().getEntry(each))
-                        .map(entry -> new EntitySnapshot(each, entry.getPersister())))
+                        .map(entry -> new EntityValues(each, entry.getPersister())))
                 .toList();
     }
 

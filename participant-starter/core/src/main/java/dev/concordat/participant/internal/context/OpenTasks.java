@@ -22,7 +22,7 @@ public final class OpenTasks {
     private final LongSupplier nanosToDeadline;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Set<ContextSnapshot> open = new LinkedHashSet<>();
+    private final Set<CapturedContext> open = new LinkedHashSet<>();
     private boolean closed;
     private boolean used;
 
@@ -32,7 +32,7 @@ public final class OpenTasks {
     }
 
     /** Tracks a task, unless the scope has stopped waiting for tasks. */
-    boolean add(ContextSnapshot task) {
+    boolean add(CapturedContext task) {
         lock.lock();
         try {
             used = true;
@@ -56,13 +56,13 @@ public final class OpenTasks {
     void markAllParticipating() {
         lock.lock();
         try {
-            open.forEach(ContextSnapshot::markParticipating);
+            open.forEach(CapturedContext::markParticipating);
         } finally {
             lock.unlock();
         }
     }
 
-    void remove(ContextSnapshot task) {
+    void remove(CapturedContext task) {
         lock.lock();
         try {
             if (open.remove(task)) {
@@ -79,11 +79,11 @@ public final class OpenTasks {
      * before the branch registry is sealed.
      */
     public void awaitAll() {
-        List<ContextSnapshot> unfinished = await(nanosToDeadline);
+        List<CapturedContext> unfinished = await(nanosToDeadline);
         if (!unfinished.isEmpty()) {
             String descriptions = unfinished.stream()
                     .limit(MAX_LISTED_TASKS)
-                    .map(ContextSnapshot::describe)
+                    .map(CapturedContext::describe)
                     .collect(Collectors.joining(", "));
             registry.setRollbackOnly(
                     "unfinished-work",
@@ -100,13 +100,13 @@ public final class OpenTasks {
      *
      * @return the tasks that are still open
      */
-    List<ContextSnapshot> await(LongSupplier nanosLeft) {
+    List<CapturedContext> await(LongSupplier nanosLeft) {
         lock.lock();
         try {
             if (closed) {
                 return List.of();
             }
-            List<ContextSnapshot> otherTasks = otherTasks();
+            List<CapturedContext> otherTasks = otherTasks();
             long remaining = nanosLeft.getAsLong();
             while (!otherTasks.isEmpty() && remaining > 0) {
                 long unused = changed.awaitNanos(Math.min(remaining, CANCEL_POLL_NANOS));
@@ -123,8 +123,8 @@ public final class OpenTasks {
         }
     }
 
-    private List<ContextSnapshot> otherTasks() {
-        open.removeIf(ContextSnapshot::isCancelled);
+    private List<CapturedContext> otherTasks() {
+        open.removeIf(CapturedContext::isCancelled);
         return open.stream()
                 .filter(task -> !task.isRunningOn(Thread.currentThread()))
                 .toList();

@@ -17,7 +17,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
     }
 
     /** A task with its captured context. */
-    private record Task(ContextSnapshot snapshot, Runnable work) implements Runnable {
+    private record Task(CapturedContext snapshot, Runnable work) implements Runnable {
         @Override
         public void run() {
             BranchScope.Binding binding = snapshot.beginTask();
@@ -37,7 +37,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
      * Wraps the task with the current thread's scope, for an executor whose tasks are all wrapped by this method.
      */
     public static Runnable wrap(Runnable work) {
-        return ContextSnapshot.capture()
+        return CapturedContext.capture()
                 .<Runnable>map(snapshot -> new Task(snapshot, work))
                 .orElseGet(() -> Handover.capture().wrap(work));
     }

@@ -15,7 +15,7 @@ record SuspendedEntityManager(
         EntityManagerFactory factory,
         EntityManagerHolder original,
         EntityManagerHolder replacement,
-        List<EntitySnapshot> snapshots) {
+        List<EntityValues> snapshots) {
 
     /** Returns the context under this resource key, unless it is part of a transaction, in which case Spring suspends it. */
     static @Nullable EntityManagerHolder idleHolder(Object key) {
@@ -35,7 +35,7 @@ record SuspendedEntityManager(
         if (session != null && session.canBeSharedWith(arguments)) {
             return Optional.empty();
         }
-        List<EntitySnapshot> snapshots = session == null ? List.of() : session.snapshots(arguments);
+        List<EntityValues> snapshots = session == null ? List.of() : session.snapshots(arguments);
         EntityManager opened = factory.createEntityManager();
         EntityManagerHolder replacement =
                 session == null ? new EntityManagerHolder(opened) : HibernateSession.holderLike(original, opened);
@@ -69,8 +69,8 @@ record SuspendedEntityManager(
 
     private List<Object> changedEntitiesIn(@Nullable Object value) {
         return snapshots.stream()
-                .filter(EntitySnapshot::hasChanged)
-                .map(EntitySnapshot::entity)
+                .filter(EntityValues::hasChanged)
+                .map(EntityValues::entity)
                 .filter(ArgumentGraph.objectsOf(value)::contains)
                 .toList();
     }

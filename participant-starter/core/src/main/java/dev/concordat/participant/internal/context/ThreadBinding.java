@@ -22,7 +22,7 @@ public final class ThreadBinding implements BranchScope.Binding {
     private final @Nullable BranchScope scope;
     private final @Nullable ThreadBinding previous = CURRENT.get();
     private final @Nullable ThreadOrigin previousOrigin;
-    private final @Nullable ContextSnapshot snapshot;
+    private final @Nullable CapturedContext snapshot;
     private final boolean insideScope;
     private boolean boundByLibrary;
 
@@ -33,7 +33,7 @@ public final class ThreadBinding implements BranchScope.Binding {
     private boolean sameTask;
 
     private ThreadBinding(
-            @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable ContextSnapshot snapshot) {
+            @Nullable BranchScope scope, @Nullable ThreadOrigin previousOrigin, @Nullable CapturedContext snapshot) {
         this.scope = scope;
         this.previousOrigin = previousOrigin;
         this.snapshot = snapshot;
@@ -71,7 +71,7 @@ public final class ThreadBinding implements BranchScope.Binding {
         return binding == null || binding.hidden ? null : binding.scope;
     }
 
-    static @Nullable ContextSnapshot currentSnapshot() {
+    static @Nullable CapturedContext currentSnapshot() {
         ThreadBinding binding = CURRENT.get();
         while (binding != null && binding.sameTask) {
             binding = binding.previous;
@@ -94,7 +94,7 @@ public final class ThreadBinding implements BranchScope.Binding {
                 : Optional.ofNullable(origin.openScope()).filter(open -> origin.coversCurrentTask());
     }
 
-    static ThreadBinding push(@Nullable BranchScope scope, @Nullable ContextSnapshot snapshot) {
+    static ThreadBinding push(@Nullable BranchScope scope, @Nullable CapturedContext snapshot) {
         return new ThreadBinding(scope, origin(), snapshot).bind(scope == null ? null : scope.origin());
     }
 
@@ -102,7 +102,7 @@ public final class ThreadBinding implements BranchScope.Binding {
      * Binds the scope for a task of an executor that propagates the context of every task. The scope in which the
      * thread was started is then irrelevant, because each task carries its own.
      */
-    static ThreadBinding pushTask(BranchScope scope, ContextSnapshot snapshot) {
+    static ThreadBinding pushTask(BranchScope scope, CapturedContext snapshot) {
         return new ThreadBinding(scope, CURRENT.get() == null ? null : origin(), snapshot).bind(scope.origin());
     }
 
@@ -141,7 +141,7 @@ public final class ThreadBinding implements BranchScope.Binding {
         }
         ThreadBinding binding;
         if (target != null) {
-            ContextSnapshot snapshot = ContextSnapshot.ofLibrary(target);
+            CapturedContext snapshot = CapturedContext.ofLibrary(target);
             snapshot.start();
             binding = push(target, snapshot);
         } else if (current != null && current.scope != null && !current.boundByLibrary) {

@@ -9,9 +9,9 @@ import dev.concordat.participant.internal.feature.CallPlan;
 import dev.concordat.participant.internal.feature.TransactionFeature;
 import dev.concordat.participant.internal.json.ExactJson;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.protocol.internal.Sleep;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -87,7 +87,9 @@ public final class IdempotentTransactions implements TransactionFeature {
                 return attempt.replay(row);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(timeout) >= 0 || exceedsMaxWait(waited, waitLimit, call, row) || !pause(pause)) {
+            if (waited.compareTo(timeout) >= 0
+                    || exceedsMaxWait(waited, waitLimit, call, row)
+                    || !Sleep.unlessInterrupted(Duration.ofMillis(pause))) {
                 if (row == null) {
                     throw new CannotAcquireLockException(
                             "Could not claim the idempotency key, because its row is locked. Retry with the same key");
@@ -110,16 +112,5 @@ public final class IdempotentTransactions implements TransactionFeature {
                 && waited.compareTo(limit) >= 0
                 && (waited.compareTo(COMMIT_WAIT) >= 0
                         || (row != null && database.store().isRunning(call, row.transaction())));
-    }
-
-    /** Returns false if the thread was interrupted. */
-    private static boolean pause(long millis) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

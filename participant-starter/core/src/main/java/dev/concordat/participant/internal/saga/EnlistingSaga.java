@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.JoinedTimeouts;
 import dev.concordat.participant.internal.context.SagaContext;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -67,7 +67,7 @@ final class EnlistingSaga implements SagaContext {
     /** The branch itself cannot be enlisted, because a commit would then include it even if its call fails. */
     @Override
     public void guard(BranchId branch) {
-        String id = LockGuards.idOf(branch);
+        String id = PlaceholderBranches.idOf(branch);
         String subject = "branch " + branch + " of " + participant + " is not a step, and could not join the saga: ";
         if (id.length() > BranchId.MAX_LENGTH) {
             abort(AbortHeader.TOO_LARGE, subject + "its id is too long. Flatten the call chain");

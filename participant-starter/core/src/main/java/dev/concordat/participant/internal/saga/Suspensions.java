@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -17,6 +17,7 @@ import dev.concordat.protocol.SagaView;
 import dev.concordat.protocol.SuspendRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.Sleep;
 import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +109,8 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
             if (claim.isPresent()) {
                 return claim.get();
             }
-        } while (System.nanoTime() - start < MAX_WAIT.toNanos() && pause());
+        } while (System.nanoTime() - start < MAX_WAIT.toNanos()
+                && Sleep.unlessInterrupted(Duration.ofMillis(PAUSE_MILLIS)));
         if (isOverdue(found)) {
             throw notResumed(
                     id,
@@ -201,13 +203,13 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
         Set<String> others = new HashSet<>();
         for (JsonValue branch : view.path("branches")) {
             String id = branch.path("branch").asString("");
-            if (LockGuards.isGuard(id) || (branch.hasNonNull("kind") && !branch.hasNonNull("vote"))) {
+            if (PlaceholderBranches.isGuard(id) || (branch.hasNonNull("kind") && !branch.hasNonNull("vote"))) {
                 others.add(id);
             } else if (!Vote.READ_ONLY.wireName().equals(branch.path("vote").asString(""))) {
                 listed.add(id);
             }
         }
-        listed.forEach(id -> others.remove(LockGuards.idOf(new BranchId(id))));
+        listed.forEach(id -> others.remove(PlaceholderBranches.idOf(new BranchId(id))));
         return new EarlierBranches(listed, !others.isEmpty());
     }
 
@@ -249,15 +251,5 @@ record Suspensions(Clusters clusters, ParticipantName participant) {
 
     private static SagaNotSuspendedException notResumed(TransactionId id, State state, String cause) {
         return new SagaNotSuspendedException(id, state, "the saga was not resumed: " + cause);
-    }
-
-    private static boolean pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

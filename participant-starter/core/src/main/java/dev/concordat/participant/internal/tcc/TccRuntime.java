@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.guard.ContextlessWork;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore;
 import dev.concordat.participant.internal.jdbc.purge.Purge;
 import dev.concordat.participant.internal.jdbc.purge.PurgeSource;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.spi.Enlister;
@@ -60,7 +60,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             ResourceRegistry registry,
             TccSchema schema,
             DeferredCallbacks callbacks,
-            LockGuards guards,
+            PlaceholderBranches guards,
             ResolvedBranches resolved,
             int laneSize,
             @Nullable Duration retention,

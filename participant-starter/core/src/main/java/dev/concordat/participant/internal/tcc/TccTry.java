@@ -7,7 +7,7 @@ import dev.concordat.participant.internal.context.SagaContext;
 import dev.concordat.participant.internal.context.ScopeLocks;
 import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.participant.internal.jdbc.dialect.TccStore.State;
-import dev.concordat.participant.internal.lock.LockGuards;
+import dev.concordat.participant.internal.lock.PlaceholderBranches;
 import dev.concordat.participant.spi.Enlistment;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,7 @@ final class TccTry {
     private final TccValues values;
     private final Enlistment enlistment;
     private final MethodInvocation call;
-    private final LockGuards guards;
+    private final PlaceholderBranches guards;
     private final BranchScope scope = BranchScope.current().orElseThrow();
     private boolean guarded;
     private boolean mayHaveCommitted;
@@ -41,7 +41,7 @@ final class TccTry {
             TccValues values,
             Enlistment enlistment,
             MethodInvocation call,
-            LockGuards guards) {
+            PlaceholderBranches guards) {
         this.guards = guards;
         this.method = method;
         this.resource = resource;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.Handover;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -69,7 +69,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
             if (!(call instanceof ProxyMethodInvocation invocation)) {
                 return call.proceed();
             }
-            Optional<ContextSnapshot> captured = ContextSnapshot.capture();
+            Optional<CapturedContext> captured = CapturedContext.capture();
             if (captured.isEmpty()) {
                 invocation.setUserAttribute(SNAPSHOT_ATTRIBUTE, Handover.capture());
                 return call.proceed();
@@ -109,7 +109,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
                     binding.close();
                 }
             }
-            if (!(attribute instanceof ContextSnapshot snapshot)) {
+            if (!(attribute instanceof CapturedContext snapshot)) {
                 return call.proceed();
             }
             BranchScope.Binding binding = snapshot.beginTask();

@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.Handover;
 import java.util.Optional;
 import java.util.function.Function;
@@ -61,7 +61,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
 
         /** An open breaker or a full pool never starts the work, and the decision must not wait for it then. */
         private static <T> T runWithContext(Supplier<T> work, Function<Supplier<T>, T> breaker) {
-            Optional<ContextSnapshot> captured = ContextSnapshot.capture();
+            Optional<CapturedContext> captured = CapturedContext.capture();
             Supplier<BranchScope.Binding> context =
                     captured.isPresent() ? captured.get()::beginTask : Handover.capture()::begin;
             try {
@@ -74,7 +74,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
                     }
                 });
             } finally {
-                captured.ifPresent(ContextSnapshot::drop);
+                captured.ifPresent(CapturedContext::drop);
             }
         }
     }

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.BranchScope.Binding;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -22,7 +22,7 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
     private final Supplier<Binding> upstream;
     private final Supplier<Binding> downstream;
     private Subscription subscription = Operators.emptySubscription();
-    private @Nullable ContextSnapshot task;
+    private @Nullable CapturedContext task;
     private boolean unobserved;
 
     ScopedSubscriber(
@@ -38,7 +38,7 @@ final class ScopedSubscriber implements CoreSubscriber<Object>, Subscription {
 
     /** Makes the decision wait until the subscription ends; {@code unobserved} is whether no caller receives its failure. */
     void track(boolean unobserved) {
-        this.task = ContextSnapshot.capture().orElse(null);
+        this.task = CapturedContext.capture().orElse(null);
         this.unobserved = unobserved;
     }
 

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.threads;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.BranchScope.Binding;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.context.Handover;
 import dev.concordat.participant.internal.context.ScopePolicy;
@@ -124,7 +124,7 @@ final class Subscriptions {
     private static Binding pin(BranchScope scope) {
         return BranchScope.current().filter(scope::equals).isPresent()
                 ? ThreadBinding.pushAgain(scope)
-                : ContextSnapshot.beginTaskIn(scope);
+                : CapturedContext.beginTaskIn(scope);
     }
 
     private static Binding hide() {

@@ -64,7 +64,7 @@ class HeldEnlistmentsTest {
     void scopeRemembersThatItsContextWasPropagated() {
         assertThat(scope.tasks().wasAnySubmitted()).isFalse();
         BranchScope.Binding binding = scope.bind();
-        ContextSnapshot.capture().orElseThrow().drop();
+        CapturedContext.capture().orElseThrow().drop();
         binding.close();
 
         assertThat(scope.tasks().wasAnySubmitted()).isTrue();

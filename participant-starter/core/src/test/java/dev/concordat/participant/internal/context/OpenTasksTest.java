@@ -32,7 +32,7 @@ class OpenTasksTest {
 
     @Test
     void waitEndsExactlyAtTheTimeout() {
-        ContextSnapshot.capture();
+        CapturedContext.capture();
         now.addAndGet(100);
 
         scope.tasks().awaitAll();
@@ -43,7 +43,7 @@ class OpenTasksTest {
     @Test
     void taskSubmittedAfterTheWaitIsNotCountedAndCannotStart() {
         scope.tasks().awaitAll();
-        ContextSnapshot late = ContextSnapshot.capture().orElseThrow();
+        CapturedContext late = CapturedContext.capture().orElseThrow();
 
         assertThat(late.start()).isFalse();
         assertThat(scope.tasks().await(() -> 0)).isEmpty();
@@ -51,7 +51,7 @@ class OpenTasksTest {
 
     @Test
     void snapshotStartsOnlyOnce() {
-        ContextSnapshot once = ContextSnapshot.capture().orElseThrow();
+        CapturedContext once = CapturedContext.capture().orElseThrow();
 
         assertThat(once.start()).isTrue();
         assertThat(once.start()).isFalse();
@@ -61,7 +61,7 @@ class OpenTasksTest {
 
     @Test
     void aTaskWhoseFutureIsNotCancelledIsWaitedFor() {
-        ContextSnapshot.capture().orElseThrow().watch(new CompletableFuture<>());
+        CapturedContext.capture().orElseThrow().watch(new CompletableFuture<>());
         now.addAndGet(100);
 
         scope.tasks().awaitAll();

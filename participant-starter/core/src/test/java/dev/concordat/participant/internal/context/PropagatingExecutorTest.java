@@ -114,21 +114,21 @@ class PropagatingExecutorTest {
         manager.beforeBegin(local);
         LocalTransactions.LocalTransaction localTransaction =
                 LocalTransactions.innermost().orElseThrow();
-        ContextSnapshot inside = ContextSnapshot.capture().orElseThrow();
+        CapturedContext inside = CapturedContext.capture().orElseThrow();
         manager.afterCommit(local, null);
         manager.beforeBegin(other);
         LocalTransactions.LocalTransaction another =
                 LocalTransactions.innermost().orElseThrow();
         manager.afterCommit(other, null);
 
-        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isFalse();
+        assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isFalse();
         BranchScope.Binding first = inside.begin();
-        ContextSnapshot extra = ContextSnapshot.capture().orElseThrow();
-        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isTrue();
+        CapturedContext extra = CapturedContext.capture().orElseThrow();
+        assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isTrue();
         first.close();
         BranchScope.Binding second = extra.begin();
-        assertThat(ContextSnapshot.isSubmittedFrom(localTransaction)).isTrue();
-        assertThat(ContextSnapshot.isSubmittedFrom(another)).isFalse();
+        assertThat(CapturedContext.isSubmittedFrom(localTransaction)).isTrue();
+        assertThat(CapturedContext.isSubmittedFrom(another)).isFalse();
         second.close();
     }
 

@@ -9,7 +9,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
@@ -90,7 +90,7 @@ class IncomingCallTest {
 
     private void submitTask() {
         BranchScope.Binding binding = scope.bind();
-        ContextSnapshot.capture();
+        CapturedContext.capture();
         binding.close();
     }
 

@@ -13,7 +13,7 @@ import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Response;
@@ -155,7 +155,7 @@ class CompletionTest {
     void taskNotStartedByTheTimeoutPreventsTheCommit() {
         BranchScope scope = Initiators.begin(initiator, OPTIONS.withTimeout(Duration.ofMillis(50)));
         BranchScope.Binding binding = scope.bind();
-        ContextSnapshot.capture();
+        CapturedContext.capture();
         binding.close();
 
         assertThatThrownBy(() -> initiator.complete(scope, null))

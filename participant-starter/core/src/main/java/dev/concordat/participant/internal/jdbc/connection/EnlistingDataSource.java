@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.connection;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
@@ -49,13 +49,13 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     public Connection getConnection() throws SQLException {
         // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
         // global transaction.
-        ContextSnapshot.markCurrentTaskParticipating();
+        CapturedContext.markCurrentTaskParticipating();
         return wrap(acquire(super::getConnection), lazyDataSource::getConnection);
     }
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        ContextSnapshot.markCurrentTaskParticipating();
+        CapturedContext.markCurrentTaskParticipating();
         return wrap(
                 acquire(() -> super.getConnection(username, password)),
                 () -> lazyDataSource.getConnection(username, password));

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.conversation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.LocalWorkResolver;
 import dev.concordat.participant.internal.context.SagaContext;
@@ -53,7 +53,7 @@ public final class HeldWork extends LocalBranch {
     /** Whether the current thread is nested in this work: it is the work's thread, or received its context from it. */
     boolean enclosesCurrentThread() {
         return isOnCurrentThread()
-                || local.filter(ContextSnapshot::isSubmittedFrom).isPresent();
+                || local.filter(CapturedContext::isSubmittedFrom).isPresent();
     }
 
     /** {@code startSavepoint} is the savepoint at which the work began; null if it began the whole transaction. */

@@ -13,15 +13,15 @@ import org.slf4j.LoggerFactory;
  * The transaction context captured for one task on another thread. The task is tracked from its submission until it has
  * finished or is known never to start, and the decision waits for it. Thread-safe.
  */
-public final class ContextSnapshot {
+public final class CapturedContext {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ContextSnapshot.class);
+    private static final Logger LOG = LoggerFactory.getLogger(CapturedContext.class);
 
     private static final String LIBRARY = "a library that propagates contexts, such as Reactor";
 
     private static final Pattern FRAMEWORK_CLASSES =
             Pattern.compile("(java|javax|jdk|sun|org\\.springframework|io\\.micrometer|reactor"
-                    + "|dev\\.concordat\\.participant\\.(internal\\.(context\\.(ContextSnapshot|PropagatingExecutor)|threads|initiator)|threads|GlobalTransactionContext))\\b.*"
+                    + "|dev\\.concordat\\.participant\\.(internal\\.(context\\.(CapturedContext|PropagatingExecutor)|threads|initiator)|threads|GlobalTransactionContext))\\b.*"
                     + "|.*\\$\\$SpringCGLIB\\$\\$.*|.*\\.\\$Proxy.*");
 
     private enum State {
@@ -34,13 +34,13 @@ public final class ContextSnapshot {
     private final String callSite;
     private final LocalTransactions.@Nullable LocalTransaction enclosingTransaction =
             LocalTransactions.innermost().orElse(null);
-    private final @Nullable ContextSnapshot parent = ThreadBinding.currentSnapshot();
+    private final @Nullable CapturedContext parent = ThreadBinding.currentSnapshot();
     private final AtomicReference<State> state = new AtomicReference<>(State.SUBMITTED);
     private volatile boolean participated;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Future<?> result;
 
-    private ContextSnapshot(BranchScope scope, String callSite) {
+    private CapturedContext(BranchScope scope, String callSite) {
         this.scope = scope;
         this.callSite = callSite;
         if (!scope.tasks().add(this)) {
@@ -49,8 +49,8 @@ public final class ContextSnapshot {
     }
 
     /** Captures the current thread's scope for a task on another thread; empty if there is no scope. */
-    public static Optional<ContextSnapshot> capture() {
-        return BranchScope.current().map(scope -> new ContextSnapshot(scope, caller()));
+    public static Optional<CapturedContext> capture() {
+        return BranchScope.current().map(scope -> new CapturedContext(scope, caller()));
     }
 
     /**
@@ -61,8 +61,8 @@ public final class ContextSnapshot {
         return ofLibrary(scope).beginTask();
     }
 
-    static ContextSnapshot ofLibrary(BranchScope scope) {
-        return new ContextSnapshot(scope, LIBRARY);
+    static CapturedContext ofLibrary(BranchScope scope) {
+        return new CapturedContext(scope, LIBRARY);
     }
 
     private static String caller() {
@@ -79,7 +79,7 @@ public final class ContextSnapshot {
      * transaction.
      */
     public static boolean isSubmittedFrom(LocalTransactions.LocalTransaction local) {
-        for (ContextSnapshot snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
+        for (CapturedContext snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
             if (local.equals(snapshot.enclosingTransaction)) {
                 return true;
             }
@@ -104,23 +104,23 @@ public final class ContextSnapshot {
      * state, so its work is rejected if the scope has ended.
      */
     public BranchScope.Binding begin() {
-        ContextSnapshot tracked = startTracking();
+        CapturedContext tracked = startTracking();
         return ThreadBinding.push(scope, tracked);
     }
 
     /** Like {@link #begin()}, for an executor that propagates the context of every task. */
     public BranchScope.Binding beginTask() {
-        ContextSnapshot tracked = startTracking();
+        CapturedContext tracked = startTracking();
         return ThreadBinding.pushTask(scope, tracked);
     }
 
-    private ContextSnapshot startTracking() {
+    private CapturedContext startTracking() {
         if (start()) {
             return this;
         }
         // The repeated run reports its work to a new snapshot, so assume that this one has done work.
         markParticipating();
-        ContextSnapshot rerun = new ContextSnapshot(scope, callSite);
+        CapturedContext rerun = new CapturedContext(scope, callSite);
         rerun.start();
         return rerun;
     }
@@ -144,7 +144,7 @@ public final class ContextSnapshot {
      * counts as transactional work of every task that led to this thread.
      */
     public static void markCurrentTaskParticipating() {
-        for (ContextSnapshot snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
+        for (CapturedContext snapshot = ThreadBinding.currentSnapshot(); snapshot != null; snapshot = snapshot.parent) {
             snapshot.markParticipating();
             if (snapshot.parent == null && snapshot.callSite.equals(LIBRARY)) {
                 snapshot.scope.tasks().markAllParticipating();

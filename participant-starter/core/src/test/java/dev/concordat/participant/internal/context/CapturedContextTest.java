@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 @SuppressWarnings("try")
 @Timeout(30)
-class ContextSnapshotTest {
+class CapturedContextTest {
 
     private final ExecutorService pool = Executors.newFixedThreadPool(2);
     private final CountDownLatch gate = new CountDownLatch(1);
@@ -131,7 +131,7 @@ class ContextSnapshotTest {
                         .map(AbortCause::detail)
                         .orElse(""))
                 .contains("2 in total")
-                .contains("ContextSnapshotTest.workUnfinishedAtTheTimeout")
+                .contains("CapturedContextTest.workUnfinishedAtTheTimeout")
                 .contains("(not started)")
                 .contains("GlobalTransactionContext.outside");
     }
@@ -172,9 +172,9 @@ class ContextSnapshotTest {
 
     @Test
     void taskCancelledBeforeItStartsIsNotAwaitedAndCannotStart() {
-        ContextSnapshot snapshot;
+        CapturedContext snapshot;
         try (BranchScope.Binding bound = scope.bind()) {
-            snapshot = ContextSnapshot.capture().orElseThrow();
+            snapshot = CapturedContext.capture().orElseThrow();
         }
         FutureTask<Void> cancelled = new FutureTask<>(() -> null);
         snapshot.watch(cancelled);
@@ -209,9 +209,9 @@ class ContextSnapshotTest {
 
     @Test
     void waitingTaskDoesNotWaitForItself() {
-        ContextSnapshot snapshot;
+        CapturedContext snapshot;
         try (BranchScope.Binding bound = scope.bind()) {
-            snapshot = ContextSnapshot.capture().orElseThrow();
+            snapshot = CapturedContext.capture().orElseThrow();
         }
         try (BranchScope.Binding own = snapshot.begin()) {
             scope.tasks().awaitAll();
@@ -268,7 +268,7 @@ class ContextSnapshotTest {
 
     private void failedAfter(Runnable work) {
         try (BranchScope.Binding bound = scope.bind()) {
-            ContextSnapshot snapshot = ContextSnapshot.capture().orElseThrow();
+            CapturedContext snapshot = CapturedContext.capture().orElseThrow();
             FutureTask<Void> task = new FutureTask<>(
                     () -> {
                         try (BranchScope.Binding binding = snapshot.beginTask()) {

@@ -6,13 +6,13 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
 
 /** The property values of an entity before independent work, which show whether that work has changed it. */
-final class EntitySnapshot {
+final class EntityValues {
 
     private final Object entity;
     private final EntityPersister persister;
     private final Object[] values;
 
-    EntitySnapshot(Object entity, EntityPersister persister) {
+    EntityValues(Object entity, EntityPersister persister) {
         this.entity = entity;
         this.persister = persister;
         this.values = persister.getValues(entity);

@@ -35,7 +35,7 @@ import java.util.function.Function;
  * cannot be enlisted, because a commit includes every enlisted branch. A guard stores nothing: its id contains that of its
  * TCC branch. Thread-safe.
  */
-public final class LockGuards implements ParticipantResource {
+public final class PlaceholderBranches implements ParticipantResource {
 
     private static final String NAME = "guard";
     private static final String SUFFIX = "." + ResourceTag.of(NAME);
@@ -46,7 +46,7 @@ public final class LockGuards implements ParticipantResource {
     private final ParticipantName participant;
 
     /** Creates the guards of a service; {@code coordinators} returns the client of a branch's cluster. */
-    public LockGuards(
+    public PlaceholderBranches(
             Function<BranchKey, CoordinatorClient> coordinators, ResourceRouter orders, ParticipantName participant) {
         this.coordinators = coordinators;
         this.orders = orders;

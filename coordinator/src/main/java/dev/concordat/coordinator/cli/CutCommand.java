@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "take consistent snapshots of the services' databases, for pg_dump",
             "Holds them until the timeout or Ctrl-C. With several clusters, name all of them in --coordinator."
         })
-final class SnapshotCommand implements ShellCommand {
+final class CutCommand implements ShellCommand {
 
     @Parameters(
             paramLabel = "PARTICIPANT",

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Orders the snapshots or restore points of one cut, and collects the results. */
-final class SnapshotAttempt implements CutAttempt {
+final class ExportAttempt implements CutAttempt {
 
     private static final int SUFFIX_LENGTH = 12;
 
@@ -27,7 +27,7 @@ final class SnapshotAttempt implements CutAttempt {
     private final Map<String, CutResult> results = new TreeMap<>();
     private boolean ordered;
 
-    SnapshotAttempt(
+    ExportAttempt(
             CutCall.Take request,
             List<CutWaiter> waiters,
             CutScope scope,
@@ -40,7 +40,7 @@ final class SnapshotAttempt implements CutAttempt {
         waiters.forEach(waiter -> readers.put(environment.newId(), waiter));
         String id = environment.newId();
         Duration longest =
-                Collections.max(waiters.stream().map(SnapshotAttempt::timeoutOf).toList());
+                Collections.max(waiters.stream().map(ExportAttempt::timeoutOf).toList());
         // Recovery stops at the first restore point of a name, which must not be that of a failed attempt.
         String restorePoint = request.restorePoint() == null
                 ? null
