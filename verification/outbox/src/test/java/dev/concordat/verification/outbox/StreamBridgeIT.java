@@ -59,6 +59,23 @@ class StreamBridgeIT {
         assertKafkaBindingsParticipate(output, "binders.kafka.environment.spring.kafka.client-id=own");
     }
 
+    @Test
+    void strictModeFailsEveryAsynchronousSend() {
+        String topic = Kafka.newTopic();
+        try (ConfigurableApplicationContext service = start(
+                topic,
+                "--concordat.strict=true",
+                STREAM + "default-binder=kafka",
+                STREAM + "kafka.binder.brokers=" + Kafka.BROKER.getBrokersAsString())) {
+            StreamBridge bridge = service.getBean(StreamBridge.class);
+            bridge.setAsync(true);
+
+            for (String message : List.of("first", "second")) {
+                assertThatThrownBy(() -> bridge.send(topic, message)).hasMessageContaining("would bypass the outbox");
+            }
+        }
+    }
+
     private void assertKafkaBindingsParticipate(CapturedOutput output, String option) {
         String topic = Kafka.newTopic();
         sendAndRestart(

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,8 @@ public final class StreamCapture implements DefaultBinderFactory.Listener, Smart
             application.configure(handler, destination);
             if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
                 if (beans.getBean(StrictMode.class).strict()) {
-                    throw new IllegalStateException("concordat.strict=true rejects the binding to '" + destination
+                    // Spring Cloud Stream only logs an exception here, after which an asynchronous send is lost.
+                    throw new ServiceConfigurationError("concordat.strict=true rejects the binding to '" + destination
                             + "', because its messages would bypass the outbox. Use the Kafka or RabbitMQ (AMQP) binder"
                             + " without StreamBridge.setAsync");
                 }
