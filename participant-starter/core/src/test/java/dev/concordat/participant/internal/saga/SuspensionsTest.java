@@ -20,12 +20,13 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests a resume whose response is unusable. */
+/** Tests resumes that must leave the saga suspended. */
 class SuspensionsTest {
 
     private static final TransactionId SAGA = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
@@ -33,8 +34,27 @@ class SuspensionsTest {
 
     private final Map<String, String> requests = new ConcurrentHashMap<>();
 
+    private volatile Instant deadline = Instant.now().plusSeconds(3_600);
+
     @Test
     void suspendsTheTurnThatItMayHaveStarted() throws IOException {
+        assertClaimIsUnavailable();
+
+        ResumeRequest resume = Json.wire().read(requests.getOrDefault("resume", ""), ResumeRequest.class);
+        assertThat(Json.wire().read(requests.getOrDefault("suspend", ""), SuspendRequest.class))
+                .isEqualTo(new SuspendRequest(5, resume.claim(), null));
+    }
+
+    @Test
+    void leavesASagaAloneThatOnlyThisClockShowsAsExpired() throws IOException {
+        deadline = Instant.now().minusSeconds(3_600);
+
+        assertClaimIsUnavailable();
+
+        assertThat(requests).containsOnlyKeys(SAGA.value());
+    }
+
+    private void assertClaimIsUnavailable() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::respond);
         server.start();
@@ -51,10 +71,6 @@ class SuspensionsTest {
         } finally {
             server.stop(0);
         }
-
-        ResumeRequest resume = Json.wire().read(requests.getOrDefault("resume", ""), ResumeRequest.class);
-        assertThat(Json.wire().read(requests.getOrDefault("suspend", ""), SuspendRequest.class))
-                .isEqualTo(new SuspendRequest(5, resume.claim(), null));
     }
 
     private void respond(HttpExchange exchange) throws IOException {
@@ -62,7 +78,9 @@ class SuspensionsTest {
             String path = exchange.getRequestURI().getPath();
             String action = path.substring(path.lastIndexOf('/') + 1);
             requests.put(action, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            String body = action.equals("resume") ? "<html>" : "{\"saga\":true,\"state\":\"suspended\",\"turn\":4}";
+            String body = action.equals("resume")
+                    ? "<html>"
+                    : "{\"saga\":true,\"state\":\"suspended\",\"turn\":4,\"deadline\":\"" + deadline + "\"}";
             exchange.sendResponseHeaders(200, body.length());
             exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
         }
