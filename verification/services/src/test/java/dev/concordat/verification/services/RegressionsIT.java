@@ -59,4 +59,28 @@ class RegressionsIT {
             }
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(Server.class)
+    void strictModeRejectsAWriteInTheTransactionOfATestQuery(Server server) {
+        Service service = new Service(
+                server,
+                Pool.DBCP2,
+                JdbcProxy.NONE,
+                Access.JDBC_CLIENT,
+                Client.REST_CLIENT,
+                Set.of(Setting.AUTO_COMMIT_OFF, Setting.POOL_CHECKS, Setting.STRICT));
+        Plan plan = new Plan(
+                Set.of(),
+                Threading.COMMON_POOL,
+                ValueKind.RECORD,
+                Ending.UNCHECKED_EXCEPTION,
+                Style.TEMPLATE,
+                Repeat.NONE,
+                Set.of(),
+                List.of(new Step(Action.INSERT, Route.LOCAL, 0, true)));
+        try (Runner runner = new Runner()) {
+            assertThat(runner.run(new Example(service, plan))).isEmpty();
+        }
+    }
 }

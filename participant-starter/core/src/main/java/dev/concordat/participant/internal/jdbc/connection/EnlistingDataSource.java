@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.connection;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.CapturedContext;
 import dev.concordat.participant.internal.context.OnePhaseCommit;
+import dev.concordat.participant.internal.context.ThreadBinding;
 import dev.concordat.participant.internal.guard.SnapshotGuard;
 import dev.concordat.participant.internal.jdbc.dialect.BorrowedConnection;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
@@ -100,12 +101,13 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     }
 
     /**
-     * Ends a transaction that the pool's test query or an earlier borrower has left open, because a branch or a snapshot
-     * must begin its own. A commit keeps the effect of initialization SQL. Another DataSource may have opened one on purpose.
+     * Ends a transaction that the pool's test query or an earlier borrower has left open, because a branch, a snapshot or
+     * work that may not write must begin its own.
+     * A commit keeps the effect of initialization SQL. Another DataSource may have opened one on purpose.
      */
     private Connection withoutOpenTransaction(Connection connection) throws SQLException {
         try {
-            if (plainPool && BranchScope.current().isPresent() && !connection.getAutoCommit()) {
+            if (plainPool && !connection.getAutoCommit() && needsOwnTransaction()) {
                 DriverView.State state = enlistment.driver(connection).state();
                 if (state == DriverView.State.OPEN || state == DriverView.State.FAILED) {
                     BorrowedConnection.cleanUp(
@@ -117,6 +119,14 @@ public final class EnlistingDataSource extends DelegatingDataSource {
             JdbcUtils.closeConnection(connection);
             throw e;
         }
+    }
+
+    private boolean needsOwnTransaction() {
+        OutsideWrites outside = enlistment.outsideWrites();
+        return BranchScope.current().isPresent()
+                || outside.areRefused()
+                || ThreadBinding.strayThreadOrigin().isPresent()
+                || (outside.contextless().isStrict() && outside.contextless().isDetected());
     }
 
     private Connection acquire(ConnectionSupplier pool) throws SQLException {
