@@ -233,6 +233,12 @@ class StoredValuesTest {
             @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable
             String pin) {}
 
+    record Invoice(@Nullable String status) {
+        public boolean isPaid() {
+            return "paid".equals(status);
+        }
+    }
+
     record Cents(int cents) {
         public int getEuros() {
             return cents / 100;
@@ -338,6 +344,7 @@ class StoredValuesTest {
                 stored("{'id':'c1'}", Open.class, "unknown $.id and lacks chargeId"),
                 stored("{'id':'c1','cents':5}", WithoutGetter.class, "unknown $.id and lacks chargeId"),
                 stored("{'note':'n','p_key':'a'}", Flat.class, "unknown $.p_key and lacks p_id"),
+                stored("{'paid':true}", Invoice.class, "unknown $.paid and lacks status"),
                 stored("{'euros':50}", Cents.class, "unknown $.euros and lacks cents"),
                 stored("{'name':'a b'}", FullName.class, "unknown $.name and lacks first, last"),
                 stored("{'id':'a'}", Many.class, "$.id"),

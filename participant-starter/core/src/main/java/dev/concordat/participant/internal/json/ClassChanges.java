@@ -291,6 +291,10 @@ final class ClassChanges {
             return false;
         }
         Object stored = Objects.requireNonNull(gap.object().get(getter));
+        // No sample can find the value of a new status for which an old flag is true.
+        if (stored.equals(true) && missing.path().equals(gap.path()) && isNew(missing)) {
+            return true;
+        }
         List<Map<Object, Integer>> results = Stream.concat(
                         Stream.of(stored, List.of(stored)), isNew(missing) ? Stream.of(SAMPLE) : Stream.empty())
                 .flatMap(sample -> writeBackWith(missing, sample).stream())
