@@ -5,7 +5,7 @@ import dev.concordat.coordinator.web.request.Durations;
 import dev.concordat.coordinator.web.request.JsonFields;
 import dev.concordat.coordinator.web.request.Parameters;
 import dev.concordat.coordinator.web.request.Texts;
-import java.time.Duration;
+import dev.concordat.protocol.Limits;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -41,6 +41,6 @@ final class MemberBodyReaders implements BodyReaders {
         return new RewindRequest(
                 Objects.requireNonNull(Parameters.instant("now", fields.rawText("now"))),
                 fields.value("wrongFor", Durations::parse),
-                fields.optionalDuration("margin", Duration.ofDays(1)));
+                fields.optionalDuration("margin", Limits.MAX_AHEAD.multipliedBy(3)));
     }
 }

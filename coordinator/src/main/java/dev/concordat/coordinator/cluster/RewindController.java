@@ -19,6 +19,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -28,6 +30,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Tag(name = "Operators")
 final class RewindController {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(RewindController.class);
 
     /** Covers the ids that are created, and reported as forgotten, while the entry is being replicated. */
     private static final Duration MIN_MARGIN = Duration.ofSeconds(10);
@@ -71,6 +75,11 @@ final class RewindController {
             throw Problem.UNAVAILABLE.because("Log time is still ahead, because the leader's clock did not confirm the"
                     + " request. Check the clocks of all nodes, and retry with the current time.");
         }
+        LOGGER.atInfo()
+                .addKeyValue("operator", operator)
+                .addKeyValue("reason", command.reason())
+                .addKeyValue("log-time", state.now().instant())
+                .log("An operator has rewound log time");
         return new RewindView(
                 state.now().instant(),
                 state.closed().stream()
@@ -93,7 +102,8 @@ final class RewindController {
         if (opening.isBefore(state.horizon())
                 && state.now().minus(command.wrongFor()).isBefore(opening)) {
             throw Problem.INVALID_REQUEST.because("With this wrongFor, the cluster would stay closed until "
-                    + state.horizon().instant() + ". Send how long the clock was wrong, not by how much.");
+                    + state.horizon().instant() + ". It means how long the clock was wrong, not by how much."
+                    + " If it is correct, a rewind cannot help: wait until then.");
         }
     }
 }
