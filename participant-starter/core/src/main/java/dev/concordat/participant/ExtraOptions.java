@@ -45,7 +45,7 @@ record ExtraOptions(
     }
 
     /**
-     * Returns the options for a record with these components. A copy keeps them. Another operation that only reuses lists
+     * Returns the options for a record with these components. A copy keeps them. Another operation that only reuses rules
      * must not get them, because a foreign key would skip its work.
      *
      * @throws IllegalArgumentException if the call could be either
@@ -53,13 +53,14 @@ record ExtraOptions(
     static ExtraOptions forConstructor(
             @Nullable String name, List<?> rollbackFor, List<?> noRollbackFor, List<?> locks) {
         List<?> rules = rollbackFor instanceof Exposed ? rollbackFor : noRollbackFor;
-        if (locks instanceof Exposed<?> source && (rules instanceof Exposed || Objects.equals(source.name, name))) {
+        if (locks instanceof Exposed<?> source && rules instanceof Exposed) {
             return source.options;
         }
-        if (rules instanceof Exposed<?> source && Objects.equals(source.name, name)) {
+        if ((locks instanceof Exposed ? locks : rules) instanceof Exposed<?> source
+                && (locks instanceof Exposed || Objects.equals(source.name, name))) {
             throw new IllegalArgumentException("This copy of GlobalTransactionOptions would lose " + source.options
-                    + ". Use the with methods, or pass the original's locks() to the constructor with nine parameters."
-                    + " To reuse only the rollback rules, pass List.copyOf(...) of them");
+                    + ". Use the with methods, or pass the original's locks() and a list of its rules to the constructor with nine parameters."
+                    + " To reuse only a list, pass List.copyOf(...) of it");
         }
         return of(noRollbackFor);
     }

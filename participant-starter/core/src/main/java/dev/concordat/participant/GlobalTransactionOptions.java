@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Options for {@link GlobalTransactionTemplate}, equivalent to the attributes of {@link GlobalTransactional}. Derive
- * options with the {@code with} methods. To change another component, pass the accessors' values, including {@link #locks()},
- * to the canonical constructor: it then also copies the options that are not components, such as the idempotency key.
+ * options with the {@code with} methods. To change another component, pass the accessors' values, including {@link #locks()}
+ * and at least one list of rules, to the canonical constructor: it then also copies the options that are not
+ * components, such as the idempotency key.
  *
  * @param name a label for logs and the scope of idempotency keys, or null
  * @param timeout the time allowed until the decision, or null for {@code concordat.timeout}

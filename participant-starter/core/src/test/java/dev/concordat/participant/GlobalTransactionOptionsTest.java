@@ -105,6 +105,17 @@ class GlobalTransactionOptionsTest {
 
         assertThatThrownBy(() -> rules(keyed.rollbackFor(), List.of())).hasMessageContaining("idempotencyKey=(set)");
         assertThatThrownBy(() -> rules(List.of(), keyed.noRollbackFor())).hasMessageContaining("Use the with methods");
+        assertThatThrownBy(() -> new GlobalTransactionOptions(
+                        "other",
+                        null,
+                        Propagation.REQUIRED,
+                        List.of(),
+                        List.of(),
+                        false,
+                        Prepare.DEFAULT,
+                        keyed.locks(),
+                        null))
+                .hasMessageContaining("would lose");
     }
 
     private static GlobalTransactionOptions copy(
