@@ -98,6 +98,13 @@ final class SessionGuard {
         }
     }
 
+    /** Makes a transaction read-only that the pool has opened, for example with its test query. */
+    void enableForPoolTransaction() throws SQLException {
+        if (!openedTransaction && driver().state() == DriverView.State.OPEN) {
+            openedTransaction = driver().readOnlySession(connection).enableInOpenTransaction();
+        }
+    }
+
     void disable() throws SQLException {
         detectSessionSwitch();
         if (readOnly != null) {

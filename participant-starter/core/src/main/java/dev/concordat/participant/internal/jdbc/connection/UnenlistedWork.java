@@ -22,6 +22,9 @@ final class UnenlistedWork {
     /** The scope in which the last auto-commit statement ran. */
     private @Nullable BranchScope autoCommitScope;
 
+    /** Whether writes were allowed earlier, so that an open transaction may be the application's. */
+    private boolean wasWritable;
+
     private boolean hasWritten;
 
     /** The thread for which {@link #contextless} was determined. A connection serves one task, so once is enough. */
@@ -44,11 +47,19 @@ final class UnenlistedWork {
                 || !(enlistment.outsideWrites().areRefused()
                         || ThreadBinding.strayThreadOrigin().isPresent()
                         || (contextlessWork().isStrict() && isContextless()))) {
+            wasWritable = true;
             guard.disable();
         } else if (guard.connection().getAutoCommit() || guard.isEnabled()) {
             guard.enable();
         } else {
-            guard.enableForTransaction();
+            guardTransaction();
+        }
+    }
+
+    private void guardTransaction() throws SQLException {
+        guard.enableForTransaction();
+        if (!wasWritable) {
+            guard.enableForPoolTransaction();
         }
     }
 

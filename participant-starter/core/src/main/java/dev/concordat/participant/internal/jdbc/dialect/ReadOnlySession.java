@@ -18,6 +18,11 @@ public interface ReadOnlySession {
     /** Makes only the new transaction read-only, in one round trip. It must not have executed any statement yet. */
     void enableForTransaction() throws SQLException;
 
+    /** Makes the rest of an open transaction read-only. Returns false if the product cannot do that. */
+    default boolean enableInOpenTransaction() throws SQLException {
+        return false;
+    }
+
     /** Whether the server reports that read-only mode has since been switched off. */
     boolean wasDisabledExternally();
 

@@ -43,6 +43,12 @@ final class PostgresReadOnlySession implements ReadOnlySession {
     }
 
     @Override
+    public boolean enableInOpenTransaction() throws SQLException {
+        enableForTransaction();
+        return true;
+    }
+
+    @Override
     public boolean wasDisabledExternally() {
         return enabled && "off".equals(driver.setting(SETTING));
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Tests a connection while no global transaction is active. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -78,6 +79,21 @@ class EnlistingConnectionNoTransactionTest {
 
         assertThat(refusing.server.sent())
                 .containsExactly("set transaction read only", "select 1", "select 2", "commit");
+    }
+
+    @Test
+    void transactionThatThePoolHasOpenedIsSetReadOnly() throws SQLException {
+        Connection pooled = refusing.server.getConnection();
+        pooled.setAutoCommit(false);
+        update(pooled, "select 1");
+        refused.onApplicationReady();
+
+        update(
+                new EnlistingDataSource(new SingleConnectionDataSource(pooled, false), refusing.enlistment)
+                        .getConnection(),
+                "select 2");
+
+        assertThat(refusing.server.sent()).endsWith("select 1", "set transaction read only", "select 2");
     }
 
     @Test
