@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.deser.std.EnumMapDeserializer;
 import com.fasterxml.jackson.databind.deser.std.MapDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.MapType;
@@ -25,6 +26,7 @@ import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +71,7 @@ final class Jackson2Inspector implements JsonInspector {
 
     @Override
     public Trace trace(String json, Type type) {
-        Trace trace = new Trace();
+        Trace trace = new Trace(classes(mapper.constructType(type)));
         try (JsonParser text = mapper.createParser(json);
                 TokenBuffer tokens = new TokenBuffer(mapper, false)) {
             while (text.nextToken() != null) {
@@ -100,6 +102,13 @@ final class Jackson2Inspector implements JsonInspector {
         return new Jackson2Json(mapper);
     }
 
+    private static Stream<Class<?>> classes(JavaType outermost) {
+        return Stream.iterate(outermost, Objects::nonNull, JavaType::getContentType)
+                .limit(ReadProperty.MAX_DEPTH)
+                .filter(type -> !type.isReferenceType())
+                .map(JavaType::getRawClass);
+    }
+
     private static final class NoAnyGetters extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1L;
 
@@ -117,7 +126,11 @@ final class Jackson2Inspector implements JsonInspector {
                 DeserializationConfig config, BeanDescription description, JsonDeserializer<?> target) {
             return target instanceof BeanDeserializerBase bean
                             && !bean.getValueInstantiator().canCreateUsingDelegate()
-                    ? new Traced(target)
+                    ? new Traced(
+                            target,
+                            description.findProperties().stream()
+                                    .map(BeanPropertyDefinition::getName)
+                                    .toList())
                     : target;
         }
 
@@ -126,7 +139,7 @@ final class Jackson2Inspector implements JsonInspector {
                 DeserializationConfig config, MapType type, BeanDescription description, JsonDeserializer<?> target) {
             enumAliases.addAll(Trace.aliasesOf(type.getKeyType().getRawClass()));
             return target instanceof MapDeserializer || target instanceof EnumMapDeserializer
-                    ? new Traced(target)
+                    ? new Traced(target, List.of())
                     : target;
         }
 
@@ -141,19 +154,26 @@ final class Jackson2Inspector implements JsonInspector {
     private static final class Traced extends DelegatingDeserializer {
         private static final long serialVersionUID = 1L;
 
-        Traced(JsonDeserializer<?> target) {
+        /** The names of the properties, which the deserializer lists by their hash codes. */
+        private final List<String> order;
+
+        Traced(JsonDeserializer<?> target, List<String> order) {
             super(target);
+            this.order = order;
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> target) {
-            return new Traced(target);
+            return new Traced(target, order);
         }
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
             if (json.hasToken(JsonToken.START_OBJECT)) {
                 json.nextToken();
+            } else if (json.hasToken(JsonToken.START_ARRAY)
+                    && context.getAttribute(Trace.class) instanceof Trace trace) {
+                trace.arrays().add(layout(context.getConfig()));
             }
             if (json.hasToken(JsonToken.FIELD_NAME) && context.getAttribute(Trace.class) instanceof Trace trace) {
                 trace.record(json.currentName(), layout(context.getConfig()));
@@ -170,11 +190,9 @@ final class Jackson2Inspector implements JsonInspector {
                     .forEachRemaining(property -> properties.add(ReadProperty.of(
                             property.getName(),
                             property.findAliases(config).stream().map(PropertyName::getSimpleName),
-                            Stream.iterate(property.getType(), Objects::nonNull, JavaType::getContentType)
-                                    .limit(ReadProperty.MAX_DEPTH)
-                                    .filter(type -> !type.isReferenceType())
-                                    .map(JavaType::getRawClass),
+                            classes(property.getType()),
                             type -> property.getMember() == null ? null : property.getAnnotation(type))));
+            properties.sort(Comparator.comparingInt(property -> order.indexOf(property.name())));
             return new ObjectLayout(
                     bean.handledType(),
                     properties,

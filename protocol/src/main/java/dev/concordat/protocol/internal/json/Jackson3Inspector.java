@@ -63,7 +63,7 @@ final class Jackson3Inspector implements JsonInspector {
 
     @Override
     public Trace trace(String json, Type type) {
-        Trace trace = new Trace();
+        Trace trace = new Trace(classes(mapper.constructType(type)));
         try (JsonParser text = mapper.createParser(json);
                 TokenBuffer tokens = TokenBuffer.forGeneration()) {
             while (text.nextToken() != null) {
@@ -92,6 +92,13 @@ final class Jackson3Inspector implements JsonInspector {
     @Override
     public Json withoutAnyGetters() {
         return new Jackson3Json(mapper);
+    }
+
+    private static Stream<Class<?>> classes(JavaType outermost) {
+        return Stream.iterate(outermost, Objects::nonNull, JavaType::getContentType)
+                .limit(ReadProperty.MAX_DEPTH)
+                .filter(type -> !type.isReferenceType())
+                .map(JavaType::getRawClass);
     }
 
     private static final class NoAnyGetters extends NopAnnotationIntrospector {
@@ -161,6 +168,9 @@ final class Jackson3Inspector implements JsonInspector {
         public Object deserialize(JsonParser json, DeserializationContext context) {
             if (json.hasToken(JsonToken.START_OBJECT)) {
                 json.nextToken();
+            } else if (json.hasToken(JsonToken.START_ARRAY)
+                    && context.getAttribute(Trace.class) instanceof Trace trace) {
+                trace.arrays().add(layout(context));
             }
             // An unwrapped bean receives only the fields that it knows, which may be none.
             Object enclosing = context.getAttribute(Traced.class);
@@ -185,10 +195,7 @@ final class Jackson3Inspector implements JsonInspector {
                     .forEachRemaining(property -> properties.add(ReadProperty.of(
                             property.getName(),
                             property.findAliases(context.getConfig()).stream().map(PropertyName::getSimpleName),
-                            Stream.iterate(property.getType(), Objects::nonNull, JavaType::getContentType)
-                                    .limit(ReadProperty.MAX_DEPTH)
-                                    .filter(type -> !type.isReferenceType())
-                                    .map(JavaType::getRawClass),
+                            classes(property.getType()),
                             type -> property.getMember() == null ? null : property.getAnnotation(type))));
             return new ObjectLayout(
                     bean.handledType(),

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,11 @@ public interface JsonInspector {
 
         /** A container may have itself as the type of its elements. */
         static final int MAX_DEPTH = 8;
+
+        /** Returns the name, followed by the aliases. */
+        public Stream<String> names() {
+            return Stream.concat(Stream.of(name), aliases.stream());
+        }
 
         static ReadProperty of(
                 String name,
@@ -79,9 +86,28 @@ public interface JsonInspector {
         /** Jackson's buffers lose the position of a token, but keep the instance of a field's name. */
         private final IdentityHashMap<String, String> pointers = new IdentityHashMap<>();
 
-        private final Map<String, List<ObjectLayout>> layouts = new HashMap<>();
+        private final Map<String, List<ObjectLayout>> layouts = new LinkedHashMap<>();
+        private final Set<ObjectLayout> arrays = new LinkedHashSet<>();
+        private final List<Class<?>> types;
 
-        Trace() {}
+        Trace(Stream<Class<?>> types) {
+            this.types = types.toList();
+        }
+
+        /** Returns the class of the document, followed by that of its elements at each depth. */
+        public List<Class<?>> types() {
+            return types;
+        }
+
+        /** Returns the pointers of all objects that have fields, in the document's order. */
+        public Set<String> objects() {
+            return layouts.keySet();
+        }
+
+        /** Returns the layouts of the beans that were read from arrays, with their properties in order. */
+        public Set<ObjectLayout> arrays() {
+            return arrays;
+        }
 
         /**
          * Returns the layouts of the object at a JSON pointer. There are several with {@code @JsonUnwrapped}, and none for an empty
@@ -95,12 +121,12 @@ public interface JsonInspector {
         String register(String name, String objectPointer) {
             String instance = new String(name.toCharArray());
             pointers.put(instance, objectPointer);
+            layouts.computeIfAbsent(objectPointer, key -> new ArrayList<>());
             return instance;
         }
 
         void record(String name, ObjectLayout layout) {
-            layouts.computeIfAbsent(pointers.get(name), key -> new ArrayList<>())
-                    .add(layout);
+            layouts.getOrDefault(pointers.get(name), new ArrayList<>()).add(layout);
         }
 
         static List<String> aliasesOf(Class<?> enumType) {

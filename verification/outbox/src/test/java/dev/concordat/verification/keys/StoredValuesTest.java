@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -46,10 +47,12 @@ import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 @MethodSource("mappers")
 class StoredValuesTest {
 
+    private final Json mapper;
     private final ExactJson json;
 
-    StoredValuesTest(ExactJson json) {
-        this.json = json;
+    StoredValuesTest(Json mapper) {
+        this.mapper = mapper;
+        this.json = new ExactJson(() -> mapper);
     }
 
     static Stream<Arguments> mappers() throws ClassNotFoundException {
@@ -80,7 +83,7 @@ class StoredValuesTest {
         Constructor<?> constructor =
                 Class.forName(Json.class.getPackageName() + "." + name).getDeclaredConstructors()[0];
         Json adapter = (Json) BeanUtils.instantiateClass(constructor, mapper);
-        return Arguments.argumentSet(name, new ExactJson(() -> adapter));
+        return Arguments.argumentSet(name, adapter);
     }
 
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -345,8 +348,9 @@ class StoredValuesTest {
                 stored("{'id':'c1','cents':5}", WithoutGetter.class, "unknown $.id and lacks chargeId"),
                 stored("{'note':'n','p_key':'a'}", Flat.class, "unknown $.p_key and lacks p_id"),
                 stored("{'paid':true}", Invoice.class, "unknown $.paid and lacks status"),
+                stored("{'cents':5}", Offer.class, "unknown $.cents and lacks price"),
                 stored("{'euros':50}", Cents.class, "unknown $.euros and lacks cents"),
-                stored("{'name':'a b'}", FullName.class, "unknown $.name and lacks first, last"),
+                stored("{'paid':true}", ReadOnlyFlag.class, "$.paid"),
                 stored("{'id':'a'}", Many.class, "$.id"),
                 stored("{'token':'t','key':'a','payer':{}}", Moved.class, "unknown $.key and lacks $.payer.id"),
                 stored("{'id':'a'}", ReadOnly.class, "$.id"),
@@ -388,6 +392,8 @@ class StoredValuesTest {
                         new Tagged(new Tags(List.of("a", "a")))),
                 stored("{'token':'t','id':'b','payer':{'id':'a'}}", Moved.class, new Moved("t", new Payer("a"))),
                 stored("{'cents':5,'days':1}", Aging.class, new Aging(5, null)),
+                stored("{'cents':5,'total':5}", Gross.class, new Gross(5, null)),
+                stored("{'cents':0,'countdown':'1 day'}", Offer.class, new Offer(null)),
                 stored("{'value':5}", Quoted.class, new Quoted(5)),
                 stored("{'tags':null}", NeverNull.class, new NeverNull(List.of())),
                 stored("{'value':5.000000000}", Departure.class, new Departure(Instant.ofEpochSecond(5))),
@@ -421,6 +427,132 @@ class StoredValuesTest {
 
     private String write(Object value) {
         return json.write(value, value.getClass(), "value", "later", IllegalArgumentException::new);
+    }
+
+    record Secret(
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable
+            String key) {}
+
+    record Amount(int cents) {}
+
+    record Sale(String id, Amount charge) {}
+
+    record Flag(boolean paid) {}
+
+    record ReadOnlyFlag(
+            @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+            boolean paid) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Offer(@Nullable Integer price) {
+        public int getCents() {
+            return price == null ? 0 : price;
+        }
+
+        public @Nullable String getCountdown() {
+            return null;
+        }
+    }
+
+    record Count(long value) {}
+
+    record Name(String name) {}
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    @JsonPropertyOrder({"from", "to"})
+    record Route(String from, String to) {}
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    @JsonPropertyOrder({"to", "from"})
+    record Reversed(String to, String from) {}
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    @JsonPropertyOrder({"start", "to", "via"})
+    record Detour(
+            @JsonAlias("from") String start,
+            String to,
+            @Nullable String via) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Net(int cents) {
+        public int getTotal() {
+            return cents;
+        }
+
+        public boolean isComplete() {
+            return true;
+        }
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Gross(int cents, @Nullable Integer fee) {
+        public int getTotal() {
+            return cents + (fee == null ? 1 : fee);
+        }
+
+        public boolean isComplete() {
+            return fee != null;
+        }
+    }
+
+    record Guarded(
+            String note,
+            int cents,
+
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) @Nullable
+            String key) {}
+
+    static Stream<Arguments> changesThatOnlyTheSchemaShows() {
+        return Stream.of(
+                Arguments.of(new Payer("a"), Secret.class, "unknown $.id and lacks key"),
+                Arguments.of(new Sale("a", new Amount(5)), Wrapper.class, "unknown $.id and lacks $.charge.chargeId"),
+                Arguments.of(new Flag(true), ReadOnlyFlag.class, "$.paid"),
+                Arguments.of(new Name("a b"), FullName.class, "unknown $.name and lacks first, last"),
+                Arguments.of(new Count(1767261600000L), Dated.class, "$.value has another type"),
+                Arguments.of(new Count[] {new Count(1767261600000L)}, Dated[].class, "$[*].value has another type"),
+                Arguments.of(1767261600000L, Date.class, "$ has another type"),
+                Arguments.of(new Route("a", "b"), Reversed.class, "[to, from]"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changesThatOnlyTheSchemaShows")
+    void changedClassFailsByNameAlthoughItAcceptsTheJson(Object stored, Class<?> type, String problem) {
+        String text = write(stored);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> json.read(text, type))
+                .withMessageContaining(problem);
+    }
+
+    static Stream<Arguments> compatibleVersions() {
+        return Stream.of(
+                Arguments.of(new Net(5), new Gross(5, null)),
+                Arguments.of(new Gross(5, 2), new Net(5)),
+                Arguments.of(new Net(5), new Charge(null, 5)),
+                Arguments.of(new Guarded("n", 5, null), new Secret(null)),
+                Arguments.of(new Payer("a"), new Aliased("a", 0)),
+                Arguments.of(new Small((byte) 5), new Count(5)),
+                Arguments.of(new Route("a", "b"), new Detour("a", "b", null)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("compatibleVersions")
+    void compatibleClassReadsWhateverItsGettersReturn(Object stored, Object expected) {
+        assertThat(json.read(write(stored), expected.getClass())).isEqualTo(expected);
+    }
+
+    @Test
+    void storedTextIsPlainJsonForAnOlderStarter() {
+        assertThat(mapper.readNullable(write(new Charge("c1", 5)), Charge.class))
+                .isEqualTo(new Charge("c1", 5));
+        assertThat(mapper.readNullable(write(5L), Long.class)).isEqualTo(5L);
+    }
+
+    @Test
+    void textThatAnOperatorHasCorrectedIsReadWithoutItsSchema() {
+        String corrected = write(new Count(5)).replace("5", "\"1970-01-01T00:00:05Z\"");
+
+        assertThat(json.read(corrected, Departure.class)).isEqualTo(new Departure(Instant.ofEpochSecond(5)));
     }
 
     @Test

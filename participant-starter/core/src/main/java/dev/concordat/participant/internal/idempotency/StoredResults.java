@@ -116,7 +116,7 @@ record StoredResults(
                 "result",
                 "in a repeated call",
                 (problem, cause) -> new UnstorableResultException(transaction, problem, cause));
-        if (text.length() > MAX_LENGTH) {
+        if (ExactJson.length(text) > MAX_LENGTH) {
             throw new UnstorableResultException(
                     transaction,
                     "exceeds " + MAX_LENGTH + " characters of JSON. Store the data in a table and return its id",

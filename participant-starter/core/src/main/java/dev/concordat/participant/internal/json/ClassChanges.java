@@ -13,14 +13,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -29,18 +27,13 @@ import org.springframework.util.function.SingletonSupplier;
  *
  * <ol>
  *   <li>A field that the class reads must be written back with the same JSON value, or be in another notation of its type.
- *   <li>A field that it neither reads nor derives is unknown. The document must not also lack a field.
- *   <li>A field that it derives must not have changed for lack of a field.
+ *   <li>It must have the type that the {@link StoredSchema} names.
+ *   <li>A field that the class does not read must have been removed: see {@link UnreadFields}.
  * </ol>
  */
 final class ClassChanges {
 
     private static final Json DOCUMENTS = Json.wire().withAllFields();
-
-    private static final Set<Object> BLANKS = Set.of(JsonCensus.token(null), JsonCensus.token(0), false);
-
-    /** Large enough to show after a conversion to another unit. */
-    private static final int SAMPLE = 1_234_567_891;
 
     /**
      * The variants of one mapper.
@@ -57,17 +50,6 @@ final class ClassChanges {
 
     private record LostValue(String path, String name, Object token) {}
 
-    /** A stored object, with the fields that its class does not read. */
-    private record Gap(
-            String path,
-            Map<String, @Nullable Object> object,
-            List<String> unread,
-            List<Missing> missing,
-            boolean hasUnreadState) {}
-
-    /** A field that a stored object lacks. */
-    private record Missing(String path, Map<String, @Nullable Object> object, String name) {}
-
     private final Mappers mappers;
     private final BiFunction<Json, @Nullable Object, String> writer;
     private final Type type;
@@ -75,15 +57,15 @@ final class ClassChanges {
     private final @Nullable Object document;
     private final JsonInspector.Trace trace;
     private final JsonCensus written;
-    private final Supplier<JsonCensus> plain;
+    private final Map<String, Map<String, String>> schemas;
+    private final UnreadFields unreadFields;
     private boolean getterFailed;
 
     private final Map<List<Object>, Integer> storedValues = new HashMap<>();
-    private final Map<String, Integer> storedFields = new HashMap<>();
     private final Set<Object> objectIds = new HashSet<>();
     private final List<LostValue> lost = new ArrayList<>();
-    private final List<Gap> gaps = new ArrayList<>();
     private final Set<List<String>> probed = new HashSet<>();
+    private final List<String> retyped = new ArrayList<>();
 
     /** Takes a stored text and the value that was read from it. */
     ClassChanges(
@@ -91,30 +73,37 @@ final class ClassChanges {
             BiFunction<Json, @Nullable Object, String> writer,
             String text,
             Type type,
+            @Nullable StoredSchema schema,
+            JsonInspector.Trace trace,
             @Nullable Object value) {
         this.mappers = mappers;
         this.writer = writer;
+        this.schemas = schema == null ? Map.of() : schema.fieldsByPointer(trace);
         this.type = type;
         this.value = value;
         this.document = mappers.inspector().parse(text);
-        this.trace = mappers.inspector().trace(text, type);
-        this.written = writeBack(mappers.inspector().withoutAnyGetters(), value);
-        this.plain = SingletonSupplier.of(() -> writeBack(mappers.plain(), value))::obtain;
+        this.trace = trace;
+        this.written = writeBack(mappers.inspector().withoutAnyGetters());
+        this.unreadFields = new UnreadFields(
+                new JsonCensus(document),
+                written,
+                SingletonSupplier.of(() -> writeBack(mappers.plain()))::obtain,
+                () -> getterFailed);
     }
 
     /** Describes the first renamed or retyped field. It omits the values, which may be personal data. */
     Optional<String> find() {
-        visit(document, "", "$", "", List.of(ResolvableType.forType(type).toClass()));
-        return findRenamed().or(this::findRetyped);
+        visit(document, "", "$", "", trace.types());
+        return unreadFields.findLoss().or(this::findRetyped);
     }
 
-    private JsonCensus writeBack(Json json, @Nullable Object source) {
+    private JsonCensus writeBack(Json json) {
         String text;
         try {
-            text = writer.apply(json, source);
+            text = writer.apply(json, value);
         } catch (JsonException e) {
             getterFailed = true;
-            text = writer.apply(mappers.fields().get(), source);
+            text = writer.apply(mappers.fields().get(), value);
         }
         return new JsonCensus(mappers.inspector().parse(text));
     }
@@ -145,18 +134,23 @@ final class ClassChanges {
             Map<String, @Nullable Object> object, String pointer, String path, List<Class<?>> elementTypes) {
         List<ObjectLayout> layouts = trace.at(pointer);
         Map<String, ReadProperty> read = new HashMap<>();
-        List<Missing> missing = new ArrayList<>();
+        Map<String, String> schema = schemas.get(pointer);
+        List<String> missing = new ArrayList<>();
         for (ReadProperty property : properties(layouts, path)) {
-            Optional<String> field = object.containsKey(property.name())
-                    ? Optional.of(property.name())
-                    : property.aliases().stream().filter(object::containsKey).findFirst();
+            Optional<String> field =
+                    property.names().filter(object::containsKey).findFirst();
             field.ifPresent(stored -> read.put(stored, property));
-            if (field.isEmpty() && property.expected()) {
-                missing.add(new Missing(path, object, property.name()));
+            if (field.isEmpty()
+                    && (schema == null ? property.expected() : property.names().noneMatch(schema::containsKey))) {
+                missing.add(property.name());
+            }
+            if (schema != null
+                    && field.map(schema::get)
+                            .filter(type -> !type.equals(StoredSchema.describe(property.types())))
+                            .isPresent()) {
+                retyped.add(path + "." + property.name());
             }
         }
-        boolean isMap = layouts.stream().anyMatch(layout -> layout.properties() == null);
-        List<String> unread = new ArrayList<>();
         List<String> state =
                 layouts.stream().flatMap(ClassChanges::fieldsIfSomeAreUnread).toList();
         state.stream()
@@ -164,17 +158,39 @@ final class ClassChanges {
                         && written.fieldsAt(path).containsKey(name)
                         && read.values().stream()
                                 .noneMatch(property -> property.name().equals(name)))
-                .forEach(name -> missing.add(new Missing(path, object, name)));
-        gaps.add(new Gap(path, object, unread, missing, !state.isEmpty()));
+                .forEach(missing::add);
+        Map<String, @Nullable Object> unread = visitFields(object, pointer, path, elementTypes, read);
+        if (schema != null) {
+            unread.keySet().retainAll(schema.keySet());
+        }
+        unreadFields.add(new UnreadFields.Gap(
+                path,
+                unread,
+                missing,
+                state,
+                schema != null,
+                (getter, field) -> isRestoredBy(object, path, getter, field)));
+    }
+
+    /** Visits the fields that are read, and returns the others. */
+    private Map<String, @Nullable Object> visitFields(
+            Map<String, @Nullable Object> object,
+            String pointer,
+            String path,
+            List<Class<?>> elementTypes,
+            Map<String, ReadProperty> read) {
+        List<ObjectLayout> layouts = trace.at(pointer);
+        boolean isMap = layouts.stream().anyMatch(layout -> layout.properties() == null);
+        Map<String, @Nullable Object> unread = new LinkedHashMap<>();
         object.forEach((field, content) -> {
             ReadProperty property = read.get(field);
             String name = property == null ? field : property.name();
-            storedFields.merge(path + "." + name, 1, Integer::sum);
+            unreadFields.count(path + "." + name);
             if (layouts.stream().anyMatch(layout -> field.equals(layout.idField()))) {
                 // An object and its id replace each other if a set has another order.
                 objectIds.addAll(List.of(JsonCensus.token(content), JsonCensus.token(object)));
             } else if (!isMap && property == null) {
-                unread.add(field);
+                unread.put(field, content);
             } else if (written.fieldsAt(path).containsKey(name)
                     || (isMap && !mappers.inspector().isEnumAlias(field))) {
                 List<Class<?>> types = property != null
@@ -188,6 +204,7 @@ final class ClassChanges {
                         types);
             }
         });
+        return unread;
     }
 
     /** Compares the number of fields and properties, because their names may differ. */
@@ -211,117 +228,41 @@ final class ClassChanges {
                 ? written.fieldsAt(path).keySet().stream()
                         .map(name -> new ReadProperty(name, List.of(), true, List.of()))
                         .toList()
-                : layouts.stream()
-                        .flatMap(layout ->
-                                Objects.requireNonNullElse(layout.properties(), List.<ReadProperty>of()).stream())
-                        .distinct()
-                        .toList();
+                : StoredSchema.properties(layouts);
     }
 
     /** A field that differs each time it is written, such as an encrypted one, cannot be compared. */
     private Optional<String> findRetyped() {
         Supplier<JsonCensus> again =
-                SingletonSupplier.of(() -> writeBack(mappers.inspector().withoutAnyGetters(), value))::obtain;
+                SingletonSupplier.of(() -> writeBack(mappers.inspector().withoutAnyGetters()))::obtain;
         Set<String> checked = new HashSet<>();
         return lost.stream()
                 .filter(each -> !objectIds.contains(each.token())
                         && !mappers.inspector().isEnumAlias(each.token())
                         && checked.add(each.name())
                         && again.get().valuesOf(each.name()).equals(written.valuesOf(each.name())))
-                .map(each -> "the field " + each.path() + " has another type or cannot hold its stored value")
-                .findFirst();
+                .map(LostValue::path)
+                .findFirst()
+                .or(() -> retyped.stream().findFirst())
+                .map(path -> "the field " + path + " has another type or cannot hold its stored value");
     }
 
-    private Optional<String> findRenamed() {
-        Map<String, Missing> anywhere = new LinkedHashMap<>();
-        gaps.forEach(gap -> gap.missing().forEach(each -> anywhere.putIfAbsent(each.path() + "." + each.name(), each)));
-        for (Gap gap : gaps) {
-            for (String field : gap.unread()) {
-                String path = gap.path() + "." + field;
-                boolean derived =
-                        written.fieldsAt(gap.path()).getOrDefault(field, 0) >= storedFields.getOrDefault(path, 0);
-                Object stored = gap.object().get(field);
-                if (derived && (stored == null || written.valuesOf(field).containsKey(JsonCensus.token(stored)))) {
-                    continue;
-                }
-                List<String> names = Stream.concat(gap.missing().stream(), anywhere.values().stream())
-                        .filter(each -> derived ? isSourceOf(gap, field, each) : mayReplace(gap, field, each))
-                        .map(each -> each.path().equals(gap.path()) ? each.name() : each.path() + "." + each.name())
-                        .distinct()
-                        .sorted()
-                        .toList();
-                if (!names.isEmpty()) {
-                    return Optional.of("it has the unknown " + path + " and lacks " + String.join(", ", names));
-                }
-                // A computed flag, such as isValid(), turns false with time.
-                if (derived && gap.hasUnreadState() && isBlank(field) && !(stored instanceof Boolean)) {
-                    return Optional.of("the field " + path + " is no longer read");
-                }
-            }
-        }
-        return Optional.empty();
-    }
-
-    private boolean isBlank(String field) {
-        return BLANKS.containsAll(written.valuesOf(field).keySet());
-    }
-
-    /** Older starters omitted what the application's mapper omits, so only other fields are certainly new. */
-    private boolean isNew(Missing field) {
-        return plain.get().fieldsAt(field.path()).getOrDefault(field.name(), 0)
-                > storedFields.getOrDefault(field.path() + "." + field.name(), 0);
-    }
-
-    /** An unchanged class has unknown fields too, if it has an any-getter or a getter that fails. */
-    private boolean mayReplace(Gap gap, String unknown, Missing missing) {
-        boolean stillWritten = plain.get().fieldsAt(gap.path()).containsKey(unknown);
-        boolean near = missing.name().equals(unknown)
-                || (missing.path().equals(gap.path())
-                        && gap.missing().stream().anyMatch(each -> each.name().equals(missing.name())));
-        return near
-                ? isNew(missing)
-                        || !stillWritten
-                        || written.fieldsAt(gap.path()).containsKey(unknown)
-                : isNew(missing) && !stillWritten && !getterFailed;
-    }
-
-    /** Whether a getter that has changed its value depends on the missing field. It may depend on the clock instead. */
-    private boolean isSourceOf(Gap gap, String getter, Missing missing) {
-        if (!probed.add(List.of(gap.path(), getter, missing.path(), missing.name()))) {
+    /** Each probe reads the whole document, so only the first object at a path is probed. */
+    private boolean isRestoredBy(Map<String, @Nullable Object> object, String path, String getter, String missing) {
+        if (!probed.add(List.of(path, getter, missing))) {
             return false;
         }
-        Object stored = Objects.requireNonNull(gap.object().get(getter));
-        // No sample can find the value of a new status for which an old flag is true.
-        if (stored.equals(true) && missing.path().equals(gap.path()) && isNew(missing)) {
-            return true;
-        }
-        List<Map<Object, Integer>> results = Stream.concat(
-                        Stream.of(stored, List.of(stored)), isNew(missing) ? Stream.of(SAMPLE) : Stream.empty())
-                .flatMap(sample -> writeBackWith(missing, sample).stream())
-                .map(census -> census.valuesOf(getter))
-                .toList();
-        if (!isNew(missing)) {
-            return results.stream().anyMatch(values -> values.containsKey(JsonCensus.token(stored)));
-        }
-        Map<Object, Integer> without = written.valuesOf(getter);
-        return results.isEmpty()
-                ? isBlank(getter) && !(stored instanceof Boolean)
-                : !results.stream().allMatch(without::equals)
-                        && writeBack(mappers.inspector().withoutAnyGetters(), value)
-                                .valuesOf(getter)
-                                .equals(without);
-    }
-
-    private Optional<JsonCensus> writeBackWith(Missing missing, Object sample) {
-        missing.object().put(missing.name(), sample);
+        object.put(missing, object.get(getter));
         try {
             Json json = mappers.inspector().withoutAnyGetters();
-            return Optional.of(new JsonCensus(
-                    mappers.inspector().parse(writer.apply(json, json.readNullable(DOCUMENTS.write(document), type)))));
+            String text = writer.apply(json, json.readNullable(DOCUMENTS.write(document), type));
+            return new JsonCensus(mappers.inspector().parse(text))
+                    .valuesOf(getter)
+                    .containsKey(JsonCensus.token(object.get(getter)));
         } catch (JsonException otherType) {
-            return Optional.empty();
+            return false;
         } finally {
-            missing.object().remove(missing.name());
+            object.remove(missing);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.json;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
+import dev.concordat.protocol.internal.json.JsonInspector;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Optional;
@@ -11,14 +12,19 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Converts values to JSON and back, and rejects those that would change on the way, now or after a deployment. Thread-safe. */
 public final class ExactJson {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ExactJson.class);
+
     /**
      * The application's mapper, and the fallbacks for values that it would change. A stored text begins with as many spaces as its
-     * mapper's index, so it is still JSON for an older starter. The order is part of the stored format.
+     * mapper's index, so it is still JSON for an older starter. The order is part of the stored format. The text ends with its
+     * {@link StoredSchema}, which is whitespace too.
      */
     private final List<Supplier<Json>> mappers;
 
@@ -52,10 +58,17 @@ public final class ExactJson {
         BiFunction<Json, @Nullable Object, String> writer = (mapper, value) -> write(mapper, index, value, type);
         try {
             Object value = json.readNullable(text, type);
-            if (writesBack(text, () -> writer.apply(json, value))) {
+            boolean writesBack = writesBack(text, () -> writer.apply(json, value));
+            StoredSchema schema = StoredSchema.parse(text);
+            if (writesBack && schema == null) {
                 return value;
             }
-            Optional<String> change = new ClassChanges(inspectors.get(index).get(), writer, text, type, value).find();
+            ClassChanges.Mappers variants = inspectors.get(index).get();
+            JsonInspector.Trace trace = variants.inspector().trace(text, type);
+            Optional<String> change = schema == null ? Optional.empty() : schema.findUnnamedChange(trace);
+            if (change.isEmpty() && !(writesBack && StoredSchema.of(text, trace).equals(schema))) {
+                change = new ClassChanges(variants, writer, text, type, schema, trace, value).find();
+            }
             if (change.isPresent()) {
                 throw new IllegalStateException(mismatch(type, change.get()));
             }
@@ -67,7 +80,7 @@ public final class ExactJson {
 
     private static boolean writesBack(String text, Supplier<String> writer) {
         try {
-            return writer.get().equals(text.stripLeading());
+            return writer.get().strip().equals(text.strip());
         } catch (JsonException getterFailed) {
             return false;
         }
@@ -106,7 +119,7 @@ public final class ExactJson {
                     Json json = mappers.get(i).get();
                     difference = difference(json, name, value, json.readNullable(text, type));
                     if (difference.isEmpty()) {
-                        return " ".repeat(i) + text.stripLeading();
+                        return " ".repeat(i) + text.strip() + schema(i, text, type);
                     }
                 } catch (RuntimeException e) {
                     failure = failure == null ? e : failure;
@@ -124,6 +137,24 @@ public final class ExactJson {
                 "cannot be stored as JSON and read back as " + type.getTypeName()
                         + ". Use ids, records or other plain values",
                 failure);
+    }
+
+    private String schema(int index, String text, Type type) {
+        try {
+            return StoredSchema.of(text, inspectors.get(index).get().inspector().trace(text, type))
+                    .format();
+        } catch (RuntimeException e) {
+            LOG.debug(
+                    "A value is stored without its schema, because its deserializers cannot be traced, type={}",
+                    type,
+                    e);
+            return "";
+        }
+    }
+
+    /** Returns the length of a stored text without its schema. */
+    public static int length(String text) {
+        return text.stripTrailing().length();
     }
 
     private static Optional<String> difference(Json json, String name, @Nullable Object value, @Nullable Object copy) {

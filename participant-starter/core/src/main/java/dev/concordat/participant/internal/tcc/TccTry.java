@@ -119,7 +119,7 @@ final class TccTry {
     }
 
     private void insert(State state, StoredArguments arguments) {
-        String column = TccValues.checkLength(method, arguments.format());
+        String column = TccValues.format(method, arguments);
 
         if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, column))) {
             throw refused("it has already been cancelled or tried; this call is late or a duplicate");
@@ -160,7 +160,7 @@ final class TccTry {
         }
         return after.equals(before.texts())
                 ? null
-                : TccValues.checkLength(method, new StoredArguments(after, before.context()).format());
+                : TccValues.format(method, new StoredArguments(after, before.context()));
     }
 
     private TransactionDefinition definition() {

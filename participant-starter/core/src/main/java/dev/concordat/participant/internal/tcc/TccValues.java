@@ -66,8 +66,16 @@ final class TccValues {
                         "The " + label + " of the TCC branch '" + method.name() + "' " + problem, cause));
     }
 
-    static String checkLength(TccMethod method, String text) {
-        if (text.length() > MAX_LENGTH) {
+    /** Returns the content of the column {@code arguments}. Schemas do not count against its limit. */
+    static String format(TccMethod method, StoredArguments arguments) {
+        List<String> plain =
+                arguments.texts().stream().map(String::stripTrailing).toList();
+        checkLength(method, new StoredArguments(plain, arguments.context()).format());
+        return arguments.format();
+    }
+
+    private static String checkLength(TccMethod method, String text) {
+        if (ExactJson.length(text) > MAX_LENGTH) {
             throw new IllegalArgumentException("The arguments or the result of the TCC branch '" + method.name()
                     + "' exceed " + MAX_LENGTH + " characters of JSON. Store the data in a table and pass its id");
         }

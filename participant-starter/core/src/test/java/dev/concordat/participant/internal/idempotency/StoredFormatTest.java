@@ -113,10 +113,22 @@ class StoredFormatTest {
                 new Origin("bank", "com.example.Bank", "pay", "1", "lambda"));
         String stored = golden.getProperty("result");
 
-        assertThat(Json.wire().readNullable(results.write(TRANSACTION, new Deposit(5, null), request), Map.class))
+        String withoutSchema =
+                results.write(TRANSACTION, new Deposit(5, null), request).replaceAll(" |\\\\[tnr]", "");
+        assertThat(Json.wire().readNullable(withoutSchema, Map.class))
                 .isEqualTo(Json.wire().readNullable(stored, Map.class));
         assertThat(StoredResults.request(stored)).isEqualTo(request);
         assertThat(results.read(TRANSACTION, stored)).isEqualTo(new Deposit(5, null));
+    }
+
+    @Test
+    void readsAStoredSchema() {
+        record Retyped(int cents, @Nullable String note) {}
+        String stored = golden.getProperty("withSchema");
+
+        assertThat(results.json().read(stored, Deposit.class)).isEqualTo(new Deposit(5, null));
+        assertThatThrownBy(() -> results.json().read(stored, Retyped.class))
+                .hasMessageContaining("$.note has another type");
     }
 
     @Test
