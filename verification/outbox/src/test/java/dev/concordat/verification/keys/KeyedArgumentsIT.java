@@ -15,6 +15,7 @@ import java.io.StringReader;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.IntBuffer;
+import java.security.Principal;
 import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
@@ -40,11 +42,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.activemq.command.ActiveMQMapMessage;
+import org.apache.catalina.realm.GenericPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.http.RequestEntity;
@@ -265,15 +270,27 @@ class KeyedArgumentsIT extends KeyedShop {
 
     record Refund(int cents) {}
 
-    record Service(AtomicLong calls, int tenant) {}
+    record Payee(String name, String iban) implements Principal {
+        @Override
+        public String getName() {
+            return name;
+        }
+    }
+
+    /** Is no bean, but has the collaborators of one. */
+    static class Job {
+        final Logger log = LoggerFactory.getLogger(UUID.randomUUID().toString());
+        final transient UUID attempt = UUID.randomUUID();
+        final Object input;
+
+        Job(Object input) {
+            this.input = input;
+        }
+    }
 
     static class Form {
         @Nullable
         List<String> lines;
-    }
-
-    private static Object event(int calls, int tenant) {
-        return new Sourced(new Service(new AtomicLong(calls), tenant));
     }
 
     private static Object request(String url) {
@@ -302,7 +319,12 @@ class KeyedArgumentsIT extends KeyedShop {
                         new Money(100, Currency.getInstance("JPY"))),
                 values("class", new Money(1, null), new Money(1, null), new Points(1, null)),
                 values("enclosing class", new Refund(1), new Refund(1), new Before.Refund(1)),
-                values("service with equals", event(1, 1), event(2, 1), event(1, 2)),
+                values("own principal", new Payee("Ada", "1"), new Payee("Ada", "1"), new Payee("Ada", "2")),
+                values(
+                        "server's principal",
+                        new GenericPrincipal("Ada", List.of("a")),
+                        new GenericPrincipal("Ada", List.of("b")),
+                        new GenericPrincipal("Bob", List.of("a"))),
                 values(
                         "position of an empty field",
                         List.of(new Money(1, null), new Money(1, List.of())),
@@ -331,7 +353,16 @@ class KeyedArgumentsIT extends KeyedShop {
                         List.of(Optional.empty()),
                         Collections.singletonList(null)),
                 values("source", new Sourced(new Cart(1)), new Sourced(new Cart(1)), new Sourced(new Cart(2))),
-                values("publisher", new Sourced(new Upload(1)), new Sourced(new Upload(2)), new Sourced(1)),
+                values(
+                        "source without equals",
+                        new Sourced(new Job(1)),
+                        new Sourced(new Job(1)),
+                        new Sourced(new Job(2))),
+                values(
+                        "part of a source",
+                        new Sourced(List.of(new Upload(1))),
+                        new Sourced(List.of(new Upload(1))),
+                        new Sourced(List.of(new Upload(2)))),
                 values("number with a field", new Price("1.0"), new Price("1.00"), new Price("2")),
                 values("exception with a field", new Declined("a"), new Declined("a"), new Declined("b")),
                 values(
@@ -349,12 +380,16 @@ class KeyedArgumentsIT extends KeyedShop {
                         IntBuffer.wrap(new int[] {0, 1}, 1, 1),
                         IntBuffer.wrap(new int[] {2})),
                 values("inner class", new Cart(1).new Line(), new Cart(1).new Line(), new Cart(2).new Line()),
-                values("anonymous class", anonymous(1, new Upload(1)), anonymous(1, new Upload(2)), anonymous(2, "")),
+                values(
+                        "anonymous class",
+                        anonymous(1, new Upload(1)),
+                        anonymous(1, new Upload(1)),
+                        anonymous(1, new Upload(2))),
                 values(
                         "lambda in a field",
                         new Money(1, lambda(1, new Upload(1))),
-                        new Money(1, lambda(1, new Upload(2))),
-                        new Money(1, lambda(2, new Upload(1)))),
+                        new Money(1, lambda(1, new Upload(1))),
+                        new Money(1, lambda(1, new Upload(2)))),
                 values("number", new BigDecimal("1.0"), new BigDecimal("1.00"), new BigDecimal("1.01")),
                 values("number types", List.of(100, 2.0), List.of(new BigDecimal("100.0"), 2L), List.of(100, 2.5)),
                 values("not a number", Double.NaN, Double.NaN, Double.POSITIVE_INFINITY),
@@ -436,9 +471,12 @@ class KeyedArgumentsIT extends KeyedShop {
     }
 
     @Test
-    void collaboratorsOfASourceAreNotRead() {
-        assertThat(compare(new Sourced(new Money(1, jdbc)))).isOne();
-        assertThat(compare(new Sourced(new Money(1, jdbc)))).isOne();
+    void collaboratorsOfASourceAreComparedByTheirBeanNames(@Autowired Publisher publisher) {
+        compare(new Sourced(new Job(publisher)));
+        publisher.sent().add(key);
+
+        assertThat(compare(new Sourced(new Job(publisher)))).isOne();
+        assertThatThrownBy(() -> compare(new Sourced(new Job(jdbc)))).isInstanceOf(IdempotencyKeyReusedException.class);
     }
 
     @Test

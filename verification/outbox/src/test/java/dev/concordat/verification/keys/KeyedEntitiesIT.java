@@ -21,7 +21,6 @@ import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.ResponseEntity;
-import org.springframework.test.util.ReflectionTestUtils;
 
 /** A key changes nothing in a call whose arguments or result are JPA entities. */
 class KeyedEntitiesIT extends KeyedShop {
@@ -140,24 +139,14 @@ class KeyedEntitiesIT extends KeyedShop {
     }
 
     @Test
-    void unmanagedEntityWithAnIdIsComparedByItsFields() {
+    void retryMayReloadADetachedEntityThatTheCallHasChanged() {
         long id = newCustomer();
-        Function<String, Customer> named = name -> {
-            Customer customer = new Customer();
-            ReflectionTestUtils.setField(customer, "id", id);
-            customer.name = name;
-            return customer;
-        };
-        Customer first = named.apply("Ada");
-        calls.count(key, first, () -> {
-            first.name = "ADA";
+        calls.count(key, find(id), () -> {
+            find(id).name = "changed";
             return 7;
         });
 
-        assertThat(compare(first)).isEqualTo(7);
-        assertThat(compare(named.apply("Ada"))).isEqualTo(7);
-        assertThat(inView(() -> compare(find(id)))).isEqualTo(7);
-        assertThatThrownBy(() -> compare(named.apply("Bob"))).isInstanceOf(IdempotencyKeyReusedException.class);
+        assertThat(compare(find(id))).isEqualTo(7);
     }
 
     /** What the application can observe of a request. */

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.idempotency;
 
 import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.json.ValueComparison;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceUnitUtil;
 import java.util.HashMap;
@@ -52,15 +53,36 @@ final class Entities {
         return types.obtain().containsKey(entity.getClass()) && !(SPRING_ORM && Jpa.isManaged(entity));
     }
 
-    /** Whether the value is a singleton bean, or the target of one. */
+    /** Returns the name of the singleton bean that is or proxies the value; otherwise null. */
     @SuppressWarnings("ReferenceEquality") // A value may equal a bean.
-    boolean isBean(Object value) {
-        return beans instanceof ConfigurableListableBeanFactory factory
-                && Stream.of(beanNames.computeIfAbsent(
-                                value.getClass(), type -> factory.getBeanNamesForType(type, false, false)))
-                        .map(factory::getSingleton)
-                        .anyMatch(bean ->
-                                bean == value || (bean != null && AopProxyUtils.getSingletonTarget(bean) == value));
+    @Nullable
+    String beanName(Object value) {
+        if (beans instanceof ConfigurableListableBeanFactory factory) {
+            for (String name : namesForType(factory, value)) {
+                Object bean = factory.getSingleton(name);
+                if (bean == value || (bean != null && AopProxyUtils.getSingletonTarget(bean) == value)) {
+                    return name;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether the value is a singleton bean, or has the class of a bean with a scope such as a request. */
+    boolean isService(Object value) {
+        return beanName(value) != null
+                || (beans instanceof ConfigurableListableBeanFactory factory
+                        && Stream.of(namesForType(factory, value))
+                                .anyMatch(name -> !factory.isSingleton(name) && !factory.isPrototype(name)));
+    }
+
+    /** A string, a list or a constant is a value, even if it is a bean. */
+    private String[] namesForType(ConfigurableListableBeanFactory factory, Object value) {
+        return beanNames.computeIfAbsent(
+                value.getClass(),
+                type -> ValueComparison.isJdkClass(type) || value instanceof Enum
+                        ? new String[0]
+                        : factory.getBeanNamesForType(type, true, false));
     }
 
     /** Returns what identifies an entity that has an id, or an entity's collection; otherwise null. */

@@ -25,15 +25,11 @@ final class Fingerprint {
 
     private static final int MAX_ADDED_FIELDS = 8;
 
-    /** Among the field names of a call with an unmanaged entity. Unless both calls have one, entities are compared by id. */
-    private static final String UNMANAGED = "=unmanaged";
-
     private final List<@Nullable Object> arguments;
     private final Entities entities;
-    private final Hashes byId;
-    private final Hashes byFields;
+    private final Hashes own;
     private final @Nullable String firstFormat;
-    private final Set<Object> readEntities;
+    private final boolean hasNewEntity;
     private final boolean hasNullContainer;
 
     /**
@@ -51,10 +47,9 @@ final class Fingerprint {
     Fingerprint(List<@Nullable Object> arguments, Entities entities) {
         this.arguments = arguments;
         this.entities = entities;
-        ValueGraph graph = new ValueGraph(arguments, entities, false, entities::isUnmanaged);
-        this.byFields = new Hashes(graph);
-        this.byId = graph.hasUnmanagedEntity() ? new Hashes(new ValueGraph(arguments, entities, false)) : byFields;
-        this.readEntities = graph.readEntities();
+        ValueGraph graph = new ValueGraph(arguments, entities, false);
+        this.own = new Hashes(graph);
+        this.hasNewEntity = graph.hasNewEntity();
         this.hasNullContainer = graph.hasNullContainer();
         ValueGraph first = new ValueGraph(arguments, entities, true);
         this.firstFormat = first.fitsFirstFormat() ? first.hash(field -> false) : null;
@@ -62,20 +57,17 @@ final class Fingerprint {
 
     /** Returns the value for the column {@code arguments_hash}. */
     String column() {
-        return firstFormat == null ? byId.tolerant() : firstFormat;
+        return firstFormat == null ? own.tolerant() : firstFormat;
     }
 
     /** Returns the hashes to store with the result. A retry may pass the very entity that the call saved, or a list that a getter created. */
     List<String> afterCall() {
-        List<Hashes> accepted = new ArrayList<>(List.of(byId, byFields));
-        if (hasNullContainer || !readEntities.isEmpty()) {
+        List<Hashes> accepted = new ArrayList<>(List.of(own));
+        if (hasNullContainer || hasNewEntity) {
             Hashes after = new Hashes(new ValueGraph(arguments, entities, false));
-            if (!readEntities.isEmpty() || after.tolerant().equals(byId.tolerant())) {
+            if (hasNewEntity || after.tolerant().equals(own.tolerant())) {
                 accepted.add(after);
             }
-        }
-        if (!byId.equals(byFields)) {
-            accepted.add(new Hashes(new ValueGraph(arguments, entities, false, readEntities::contains)));
         }
         return accepted.stream()
                 .flatMap(each -> Stream.of(each.tolerant(), each.exact()))
@@ -85,16 +77,11 @@ final class Fingerprint {
 
     /** Returns the names to store with the result, which tell a later call the fields that a deployment has added. */
     List<String> fieldNames() {
-        return byId.equals(byFields)
-                ? byId.fields()
-                : Stream.concat(byFields.fields().stream(), Stream.of(UNMANAGED))
-                        .toList();
+        return own.fields();
     }
 
     boolean matches(StoredResults.Request stored) {
         Set<String> fields = Set.copyOf(Objects.requireNonNullElse(stored.fields(), List.of()));
-        boolean unmanaged = fields.contains(UNMANAGED);
-        Hashes own = unmanaged ? byFields : byId;
         if (stored.arguments().contains(own.exact())) {
             return true;
         }
@@ -102,11 +89,7 @@ final class Fingerprint {
                 && hasSameEmptyFields(Set.copyOf(own.fields()), fields)
                 && (stored.arguments().contains(own.tolerant())
                         || stored.arguments()
-                                .contains(new ValueGraph(
-                                                arguments,
-                                                entities,
-                                                false,
-                                                entity -> unmanaged && readEntities.contains(entity))
+                                .contains(new ValueGraph(arguments, entities, false)
                                         .withInitialValues(fields)
                                         .hash(field -> true)));
     }

@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.json.ValueComparison;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
+import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
@@ -14,16 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationEvent;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Lists the data that an object has besides its elements. See {@link Fingerprint} for the formats. */
+/** Lists the elements and fields of an object. See {@link Fingerprint} for the formats. */
 record ObjectState(Entities entities, boolean firstFormat) {
 
     /** The fields of these libraries' collections are their storage, which differs for equal elements. */
@@ -40,41 +37,55 @@ record ObjectState(Entities entities, boolean firstFormat) {
             "org.springframework.",
             "tools.jackson.");
 
-    /** Passes on each part, with its field if it has a stable one, and separately what the object captures or has as its source. */
-    void forEachPart(
-            Object owner, BiConsumer<@Nullable Field, @Nullable Object> parts, Consumer<@Nullable Object> captured) {
-        if (firstFormat && ValueGraph.isContainer(owner)) {
+    /** Passes on each part, with its field if it has a stable one. */
+    void forEachPart(Object owner, BiConsumer<@Nullable Field, @Nullable Object> parts) {
+        elements(owner).forEach(element -> parts.accept(null, element));
+        if (firstFormat && isContainer(owner)) {
             return;
         }
         if (!firstFormat && owner instanceof EventObject event) {
-            captured.accept(event.getSource());
+            parts.accept(null, unlessService(event.getSource()));
         } else if (!firstFormat) {
             inherited(owner).forEach(part -> parts.accept(null, part));
         }
         ReflectionUtils.doWithFields(owner.getClass(), field -> {
             if (!firstFormat && isCaptured(field)) {
-                captured.accept(field.get(owner));
+                parts.accept(null, unlessService(field.get(owner)));
             } else if (!Modifier.isTransient(field.getModifiers()) && ValueComparison.holdsData(field)) {
                 Object value = field.get(owner);
                 if (!isCachedHash(owner, field, value)
                         && (firstFormat
                                 || !(field.getDeclaringClass() == ApplicationEvent.class
                                         || isStorage(owner, field, value)))) {
-                    parts.accept(field, value != null && entities.isEntity(owner) ? attribute(field, value) : value);
+                    parts.accept(field, value != null && entities.isEntity(owner) ? attribute(value) : value);
                 }
             }
         });
     }
 
-    /** The entity that many others refer to is not part of their data, and EclipseLink's collections load when they are read. */
-    private @Nullable Object attribute(Field field, Object value) {
+    private static Collection<?> elements(Object owner) {
+        if (owner instanceof Map<?, ?> map) {
+            // Some maps reuse one entry for all elements.
+            return map.entrySet().stream()
+                    .map(entry -> new AbstractMap.SimpleImmutableEntry<Object, Object>(entry))
+                    .toList();
+        }
+        if (owner instanceof Map.Entry<?, ?> entry) {
+            return Arrays.asList(entry.getKey(), entry.getValue());
+        }
+        if (owner instanceof Collection<?> elements) {
+            return elements;
+        }
+        return ObjectUtils.isArray(owner) ? Arrays.asList(ObjectUtils.toObjectArray(owner)) : List.of();
+    }
+
+    /** EclipseLink's collections load when they are read. */
+    private static @Nullable Object attribute(Object value) {
         if (value.getClass().getName().startsWith("org.eclipse.persistence.")) {
             SimpleValues.warnOfSkipped(value.getClass());
             return null;
         }
-        return !firstFormat && MergedAnnotations.from(field).isPresent("jakarta.persistence.ManyToOne")
-                ? Objects.requireNonNullElse(entities.reference(value), value)
-                : value;
+        return value;
     }
 
     /** Returns the state of a JDK class, whose fields are not accessible. */
@@ -96,7 +107,7 @@ record ObjectState(Entities entities, boolean firstFormat) {
         while (!ValueComparison.isJdkClass(base)) {
             base = Objects.requireNonNull(base.getSuperclass());
         }
-        if (ValueGraph.isContainer(owner) || base == Object.class || base == Record.class || base == Number.class) {
+        if (isContainer(owner) || base == Object.class || base == Record.class || base == Number.class) {
             return List.of();
         }
         if (owner instanceof Number number) {
@@ -114,23 +125,9 @@ record ObjectState(Entities entities, boolean firstFormat) {
                 && field.trySetAccessible();
     }
 
-    /** A captured object or the source of an event is often a service or a counter, whose state changes between attempts. */
-    boolean isValue(@Nullable Object value) {
-        if (value == null) {
-            return true;
-        }
-        Class<?> type = value.getClass();
-        boolean comparable = (BeanUtils.isSimpleValueType(type)
-                        && !type.getName().startsWith("java.util.concurrent."))
-                || type == byte[].class
-                || entities.isEntity(value)
-                || (!AopUtils.isAopProxy(value)
-                        && ClassUtils.getMethod(type, "equals", Object.class).getDeclaringClass() != Object.class
-                        && (ValueComparison.isJdkClass(type) || !entities.isBean(value)));
-        if (!comparable) {
-            SimpleValues.warnOfSkipped(type);
-        }
-        return comparable;
+    /** The service that publishes an event or encloses a class is not part of the request. */
+    private @Nullable Object unlessService(@Nullable Object value) {
+        return value != null && entities.isService(value) ? null : value;
     }
 
     /** {@code hashCode} is called only once the field is set, so it caches nothing. */
@@ -143,7 +140,7 @@ record ObjectState(Entities entities, boolean firstFormat) {
 
     /** An application's set or map may keep its elements in the order of their insertion. */
     private static boolean isStorage(Object owner, Field field, @Nullable Object value) {
-        if (!ValueGraph.isContainer(owner) || ValueComparison.extendsJdkContainer(owner)) {
+        if (!isContainer(owner) || ValueComparison.extendsJdkContainer(owner)) {
             return false;
         }
         return COLLECTION_LIBRARIES.stream().anyMatch(field.getDeclaringClass().getName()::startsWith)
@@ -155,5 +152,12 @@ record ObjectState(Entities entities, boolean firstFormat) {
         return value instanceof Map<?, ?> map
                 ? map.size()
                 : value instanceof Collection<?> elements ? elements.size() : -1;
+    }
+
+    static boolean isContainer(Object value) {
+        return value instanceof Map
+                || value instanceof Map.Entry
+                || value instanceof Collection
+                || value.getClass().isArray();
     }
 }

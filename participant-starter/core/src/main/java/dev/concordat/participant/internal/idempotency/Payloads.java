@@ -1,11 +1,14 @@
 package dev.concordat.participant.internal.idempotency;
 
+import dev.concordat.participant.internal.json.ValueComparison;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -15,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Node;
@@ -67,6 +71,11 @@ final class Payloads {
                     getters("getOriginalFilename", "getBytes")),
             new Rule("org.springframework.http.HttpEntity", true, getter("getBody")),
             new Rule("org.springframework.web.multipart.MultipartFile", true, getter("getBytes")),
+            new Rule("org.slf4j.Logger", false, (type, value) -> null),
+            new Rule("org.apache.commons.logging.Log", false, (type, value) -> null),
+            new Rule("org.apache.logging.log4j.Logger", false, (type, value) -> null),
+            new Rule("org.springframework.beans.factory.BeanFactory", false, (type, value) -> null),
+            new Rule("java.security.Principal", false, Payloads::principal),
             new Rule("java.security.Principal", true, getter("getName")),
             new Rule("org.springframework.security.oauth2.jwt.Jwt", true, getter("getSubject")),
             new Rule("tools.jackson.databind.node.NumericNode", false, getter("numberValue")),
@@ -93,6 +102,10 @@ final class Payloads {
             "org.springframework.validation.Errors",
             "org.springframework.web.context.",
             "org.springframework.web.util.UriBuilder");
+
+    /** The principals of these packages hold tokens and sessions, which differ between attempts. */
+    private static final Pattern AUTHENTICATION = Pattern.compile(
+            "(jakarta|io\\.undertow|org\\.(springframework\\.(security|messaging)|apache\\.(catalina|tomcat)|eclipse|keycloak|pac4j|apereo|wildfly))\\..*");
 
     private record Match(Rule rule, Class<?> type) {}
 
@@ -144,6 +157,17 @@ final class Payloads {
             }
             return parts;
         };
+    }
+
+    /** An application's class that merely implements the interface is compared by its fields. */
+    private static Object principal(Class<?> type, Object value) {
+        Class<?> own = value.getClass();
+        boolean byName = ValueComparison.isJdkClass(own)
+                || own.isHidden()
+                || Proxy.isProxyClass(own)
+                || supertypes(own)
+                        .anyMatch(each -> AUTHENTICATION.matcher(each.getName()).matches());
+        return byName ? ((Principal) value).getName() : value;
     }
 
     /** Omits the host, because a retry may reach another instance. */

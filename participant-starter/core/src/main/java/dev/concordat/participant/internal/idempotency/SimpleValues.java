@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
@@ -54,7 +55,7 @@ final class SimpleValues {
         if (value instanceof byte[] bytes) {
             return Fingerprint.hash(ByteBuffer.wrap(bytes));
         }
-        if (ValueGraph.isContainer(value)) {
+        if (ObjectState.isContainer(value)) {
             return null;
         }
         if (value instanceof ByteBuffer buffer) {
@@ -68,6 +69,10 @@ final class SimpleValues {
         }
         if (!firstFormat && Proxy.isProxyClass(value.getClass())) {
             warnOfSkipped(value.getClass().getInterfaces()[0]);
+            return ABSENT;
+        }
+        if (!firstFormat && AopUtils.isCglibProxy(value)) {
+            warnOfSkipped(ClassUtils.getUserClass(value));
             return ABSENT;
         }
         if (!ValueComparison.isJdkClass(value.getClass()) || (!firstFormat && value instanceof Throwable)) {

@@ -1,7 +1,6 @@
 package dev.concordat.participant.internal.idempotency;
 
 import java.lang.reflect.Field;
-import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ObjectUtils;
 
 /**
  * The data of a call's arguments, with one node per object, so that hashing takes linear time. It reads fields, because getters have
@@ -38,11 +36,7 @@ final class ValueGraph {
     private final List<@Nullable Object> arguments;
     private final Entities entities;
     private final boolean firstFormat;
-    private final ObjectState state;
     private final IdentityHashMap<Object, Node> known = new IdentityHashMap<>();
-    private final IdentityHashMap<Object, Node> knownCaptured = new IdentityHashMap<>();
-    private final Predicate<Object> byFields;
-    private final Set<Object> readEntities = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Node> composites = new ArrayList<>();
     private final Node root;
 
@@ -53,7 +47,7 @@ final class ValueGraph {
     private final Set<Part> initial = new HashSet<>();
 
     private boolean hasReference;
-    private boolean hasUnmanagedEntity;
+    private boolean hasNewEntity;
     private boolean hasNullContainer;
 
     private record Part(@Nullable Field field, Node node) {}
@@ -67,9 +61,6 @@ final class ValueGraph {
         String description;
         int unsortedParts;
 
-        /** Whether it may be a service, of whose parts only values are read. */
-        boolean captured;
-
         Node(@Nullable Object composite, String description) {
             this.composite = composite;
             this.description = description;
@@ -78,25 +69,20 @@ final class ValueGraph {
 
     /** See {@link Fingerprint} for the formats. */
     ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat) {
-        this(arguments, entities, firstFormat, entity -> false);
-    }
-
-    /** Reads the fields of the chosen entities, although they have an id. */
-    ValueGraph(List<@Nullable Object> arguments, Entities entities, boolean firstFormat, Predicate<Object> byFields) {
-        this.byFields = byFields;
         this.arguments = arguments;
         this.entities = entities;
         this.firstFormat = firstFormat;
-        this.state = new ObjectState(entities, firstFormat);
-        this.root = node(arguments, false);
+        ObjectState state = new ObjectState(entities, firstFormat);
+        this.root = node(arguments);
         for (int i = 0; i < composites.size(); i++) {
             Node node = composites.get(i);
+            Object value = Objects.requireNonNull(node.composite);
             // A read-only view can hide a lazy collection.
-            entities.withoutLoading(() -> addParts(node)).ifPresent(association -> {
-                hasReference = true;
-                SimpleValues.warnOfSkipped(
-                        Objects.requireNonNull(node.composite).getClass());
-            });
+            entities.withoutLoading(() -> state.forEachPart(value, (field, part) -> add(node, field, part)))
+                    .ifPresent(association -> {
+                        hasReference = true;
+                        SimpleValues.warnOfSkipped(value.getClass());
+                    });
         }
         sortPartsFirst();
     }
@@ -105,14 +91,9 @@ final class ValueGraph {
         return !hasReference && acyclic.size() == composites.size();
     }
 
-    /** Returns the entities whose fields were read. */
-    Set<Object> readEntities() {
-        return readEntities;
-    }
-
-    /** Whether one of the {@link #readEntities} has an id. */
-    boolean hasUnmanagedEntity() {
-        return hasUnmanagedEntity;
+    /** Whether an entity has no id yet, so that its fields were read. */
+    boolean hasNewEntity() {
+        return hasNewEntity;
     }
 
     /** Whether a getter may yet fill a field with an empty collection. */
@@ -164,84 +145,56 @@ final class ValueGraph {
         Object value = InitialValues.of(Objects.requireNonNull(owner.composite), field);
         ValueGraph graph = new ValueGraph(Collections.singletonList(value), entities, firstFormat);
         var unused = graph.hash(each -> true);
-        return graph.node(value, false).description;
+        return graph.node(value).description;
     }
 
-    private Node node(@Nullable Object value, boolean captured) {
+    private Node node(@Nullable Object value) {
         if (value == null) {
             return new Node(null, SimpleValues.ABSENT);
         }
-        IdentityHashMap<Object, Node> nodes = captured ? knownCaptured : known;
-        Node node = nodes.get(value);
+        Node node = known.get(value);
         if (node == null) {
-            node = newNode(value, captured);
-            nodes.put(value, node);
+            node = newNode(value);
+            known.put(value, node);
         }
         return node;
     }
 
     @SuppressWarnings("ReferenceEquality") // equals is the application's code.
-    private Node newNode(Object value, boolean captured) {
+    private Node newNode(Object value) {
         Object reference = entities.reference(value);
-        if (entities.isEntity(value) && (reference == null || byFields.test(value))) {
-            readEntities.add(value);
-            hasUnmanagedEntity |= reference != null;
-            reference = null;
+        if (reference != null && entities.isUnmanaged(value)) {
+            SimpleValues.warnOfSkipped(value.getClass());
         }
+        hasNewEntity |= reference == null && entities.isEntity(value);
         hasReference |= reference != null;
         Object payload = reference == null ? Payloads.of(value, firstFormat) : reference;
         if (payload != value) {
-            return node(payload, captured && reference == null);
+            return node(payload);
         }
         // A callback may differ between attempts, while a lambda inside an argument is part of the request.
         if (value.getClass().isHidden() && (firstFormat || arguments.stream().anyMatch(each -> each == value))) {
             if (value.getClass().getDeclaredFields().length > 0) {
                 SimpleValues.warnOfSkipped(value.getClass());
             }
-            return node(null, false);
+            return node(null);
         }
-        String text = SimpleValues.describe(value, firstFormat);
+        // The state of a bean changes between attempts.
+        String bean = firstFormat ? null : entities.beanName(value);
+        String text = bean == null ? SimpleValues.describe(value, firstFormat) : "@" + bean;
         if (text != null) {
             return new Node(null, text);
         }
         Node node = new Node(value, "");
-        node.captured = captured && !entities.isEntity(value);
         composites.add(node);
         return node;
-    }
-
-    private void addParts(Node node) {
-        Object value = node.composite;
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((key, element) -> add(node, null, new AbstractMap.SimpleImmutableEntry<>(key, element)));
-        } else if (value instanceof Map.Entry<?, ?> entry) {
-            add(node, null, entry.getKey());
-            add(node, null, entry.getValue());
-        } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> add(node, null, element));
-        } else if (ObjectUtils.isArray(value)) {
-            Stream.of(ObjectUtils.toObjectArray(value)).forEach(element -> add(node, null, element));
-        }
-        state.forEachPart(Objects.requireNonNull(value), (field, part) -> add(node, field, part), part -> {
-            if (state.isValue(part)) {
-                node.parts.add(new Part(null, node(part, true)));
-            }
-        });
     }
 
     private void add(Node node, @Nullable Field field, @Nullable Object value) {
         hasNullContainer |= value == null
                 && field != null
                 && (Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType()));
-        boolean comparable = !node.captured || ObjectUtils.isArray(value) || state.isValue(value);
-        node.parts.add(new Part(field, node(comparable ? value : null, node.captured)));
-    }
-
-    static boolean isContainer(Object value) {
-        return value instanceof Map
-                || value instanceof Map.Entry
-                || value instanceof Collection
-                || value.getClass().isArray();
+        node.parts.add(new Part(field, node(value)));
     }
 
     private void sortPartsFirst() {
@@ -314,7 +267,7 @@ final class ValueGraph {
             }
         }
         Object value = node.composite;
-        if (value != null && !isContainer(value)) {
+        if (value != null && !ObjectState.isContainer(value)) {
             // The name of a lambda's class differs between processes.
             elements.add(value.getClass().isHidden() ? "" : names.apply(value.getClass()));
         } else if (isUnordered(value)) {
